@@ -17,12 +17,12 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
-from tests.support.environment.no_installation import hide_machine_settings
-from tests.support.speedups.compiled_once import install_compilation_caches, keep_templates_in
+from tests.support.environment.settings_isolation import hide_machine_settings
+from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
+from tests.support.speedups.database_cache import migrate_empty_files_once, servers
 from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_pages
-from tests.support.speedups.made_once import migrate_empty_files_once, servers
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from tests.support.speedups.warm_starts import ForkServerClient, starter
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from web.organization.accounts.credentials import password_hashing
@@ -31,7 +31,7 @@ from workflows.plans.documents import print_data
 if TYPE_CHECKING:
     from tests.support.engine.driver import Driver
     from tests.support.product import Product
-    from tests.support.servers.post_office import SmtpProcess
+    from tests.support.servers.smtp_process import SmtpProcess
 
 pytest_plugins = ["tests.support.suites"]
 
@@ -233,7 +233,7 @@ def shared_product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFacto
 @pytest.fixture(scope="module")
 def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SmtpProcess]:
     """A mail server for all tests of a module; it is emptied before letters are sent."""
-    from tests.support.servers.post_office import running_smtp_server
+    from tests.support.servers.smtp_process import running_smtp_server
 
     with running_smtp_server(tmp_path_factory.mktemp("mail")) as opened:
         yield opened

@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 from engine import Variables
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
-from tests.support.speedups.driven_once import known_ways, register_cacheable_engine
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
+from tests.support.speedups.scenario_cache import known_ways, register_cacheable_engine
 from workflows.core.calendar import end_of, read_period
 from workflows.core.form_values import as_day
 from workflows.install import deploy_definitions, open_with

@@ -13,7 +13,7 @@ from engine import Actor, ProcessEngine, Task
 from tests.support.clock import ManualClock
 from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import assume_meeting_day_over
-from tests.support.speedups.driven_once import cached_scenario_step
+from tests.support.speedups.scenario_cache import cached_scenario_step
 from workflows.core.files.store import DirectoryStore
 from workflows.core.form_values import mapping, text
 from workflows.plans import commands

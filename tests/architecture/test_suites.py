@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import suites
-from tests.support.speedups import turns
+from tests.support.speedups import sampling as turns
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]

@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from tests.support.pages.browser import launch, one_address, served
 from tests.support.plans.drafting import prepare_drafting
-from tests.support.speedups.warm_pages import BrowserPagePool, new_page
+from tests.support.speedups.browser_page_pool import BrowserPagePool, new_page
 from tests.support.web import Office
 
 

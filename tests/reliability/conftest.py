@@ -9,7 +9,7 @@ from types import ModuleType
 import pytest
 
 from tests.soak.harness.outcome import Outcome
-from tests.soak.harness.place import SoakWorkspace
+from tests.soak.harness.workspace import SoakWorkspace
 from web.benchmarks.throwaway_postgres import Postgres
 
 SEED = 20261125

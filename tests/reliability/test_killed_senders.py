@@ -11,7 +11,7 @@ from pathlib import Path
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
 from tests.support.notifications.sending import NotificationOffice
-from tests.support.servers.post_office import SmtpProcess, running_smtp_server
+from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
 from tests.support.web import OfficeDirectory
 from web import create_app
 from web.core.outbound.smtp import MAX_SUBMIT_TIME

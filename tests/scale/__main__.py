@@ -23,7 +23,7 @@ from engine import ProcessEngine, SystemClock
 from tests.scale import planning, programs
 from tests.scale.cluster import Cluster, ClusterLayout, running_cluster
 from tests.scale.cpu import cpu_seconds_between, cpu_seconds_used
-from tests.scale.driving import PlannerLoad
+from tests.scale.planner_load import PlannerLoad
 from tests.soak.harness.site import wait_for
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.install import open_engine

@@ -18,7 +18,7 @@ from tests.support.organization.accounts import Accounts, begin, open_accounts
 from tests.support.product import Product
 from tests.support.security.permission_data import build_permission_site
 from tests.support.security.permissions import PermissionSite
-from tests.support.speedups.made_once import copy_cached_folder
+from tests.support.speedups.database_cache import copy_cached_folder
 
 
 @contextmanager

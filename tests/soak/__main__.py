@@ -26,7 +26,7 @@ from rich.table import Table
 
 from tests import soak
 from tests.soak.harness.outcome import Outcome
-from tests.soak.harness.place import SoakWorkspace
+from tests.soak.harness.workspace import SoakWorkspace
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 

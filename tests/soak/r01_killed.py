@@ -10,10 +10,10 @@ from tests.soak.harness.diagrams import rework
 from tests.soak.harness.load import ResponseLog, SimulatedUsers
 from tests.soak.harness.oracle import Verdict, examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site, suppress_gone, wait_for
 from tests.soak.harness.staff import PLANNERS
-from tests.support.speedups.turns import rounds
+from tests.soak.harness.workspace import STORES, SoakWorkspace
+from tests.support.speedups.sampling import rounds
 from workflows.install import open_engine
 
 WHAT = "kill -9 under load"

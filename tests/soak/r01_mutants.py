@@ -6,10 +6,10 @@ from dataclasses import dataclass
 
 from tests.soak.harness.mutants import MUTANTS
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.soak.r01_killed import Size as Kills
 from tests.soak.r01_killed import kill_under_load
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 
 WHAT = "the oracle bites"
 _PATIENCE = 1.5  # seconds: what a mutant has broken does not go on

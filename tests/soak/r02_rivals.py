@@ -17,10 +17,10 @@ from tests.soak.harness.load import describe_unexpected_response
 from tests.soak.harness.numbers import rows
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
-from tests.support.speedups.turns import rounds
+from tests.soak.harness.workspace import STORES, SoakWorkspace
+from tests.support.speedups.sampling import rounds
 from workflows.install import open_engine
 
 WHAT = "two workers, two schedulers, rival people"

@@ -18,11 +18,11 @@ from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.soak.harness.diagrams import FORMS, one_step, plain
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS, PLANNER, PLANNERS
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.engine.bpmn import process
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from workflows.install import open_engine
 
 WHAT = "repeated request"

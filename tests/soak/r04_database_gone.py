@@ -11,9 +11,9 @@ from sqlalchemy import make_url
 
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace, restart_at_once
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
+from tests.soak.harness.workspace import SoakWorkspace, restart_at_once
 from tests.soak.r01_killed import look, start_runs
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 

@@ -12,9 +12,9 @@ from engine import sqlite3
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
+from tests.soak.harness.workspace import SoakWorkspace
 from tests.soak.r01_killed import look, start_runs
 
 WHAT = "SQLite busy"

@@ -20,9 +20,9 @@ from tests.soak.harness.browser import Browser
 from tests.soak.harness.diagrams import one_step
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
+from tests.soak.harness.workspace import SoakWorkspace
 from workflows.install import open_engine
 
 WHAT = "disk full, then read-only"

@@ -11,9 +11,9 @@ from random import Random
 from engine import ProcessEngine
 from tests.soak.harness.diagrams import alarm
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
+from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
-from tests.support.core.wall_calendar import slow_count
+from tests.support.core.reference_calendar import slow_count
 from workflows.core.calendar import Unit
 from workflows.core.calendar.due_dates import DueDates
 from workflows.core.calendar.shipped_holidays import shipped_holidays

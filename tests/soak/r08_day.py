@@ -21,8 +21,8 @@ from tests.soak.harness.diagrams import alarm, one_step, rework
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.staff import ADMINISTRATORS, PASSWORD, PLANNERS
+from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
 from web import create_app
 from web.core.config.settings import Settings

@@ -15,11 +15,11 @@ from engine import EngineError
 from tests.soak.harness.browser import Browser, HttpResponse
 from tests.soak.harness.numbers import quantile, rows
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS
-from tests.support.engine.mutants import RICH, mutated, rearranged
-from tests.support.speedups.turns import rounds
+from tests.soak.harness.workspace import SoakWorkspace
+from tests.support.engine.diagram_mutations import RICH, mutated, rearranged
+from tests.support.speedups.sampling import rounds
 from workflows.core.process_ids import ORDER
 from workflows.install import open_engine
 from workflows.processes.definitions import bundle

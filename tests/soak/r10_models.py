@@ -10,8 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.own_tests import run_tests
-from tests.soak.harness.place import SoakWorkspace
+from tests.soak.harness.pytest_subprocess import run_tests
+from tests.soak.harness.workspace import SoakWorkspace
 
 WHAT = "model-based"
 _TESTS = ("tests/unit/engine/interpreter/random_models/test_random_models.py", "tests/unit/engine/interpreter/random_models/test_random_joins.py", "tests/unit/engine/interpreter/random_models/test_random_events.py")  # fmt: skip

@@ -21,7 +21,7 @@ from sqlalchemy import event, text
 from engine import ProcessEngine, sqlite3
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from web import create_app
 from web.benchmarks.workloads.big_country import fill
 from web.benchmarks.workloads.country_people import PASSWORD

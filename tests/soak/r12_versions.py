@@ -11,8 +11,8 @@ from random import Random
 
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.own_tests import run_tests
-from tests.soak.harness.place import STORES, SoakWorkspace
+from tests.soak.harness.pytest_subprocess import run_tests
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.soak.r01_killed import look, start_runs
 from workflows.install import open_engine
 

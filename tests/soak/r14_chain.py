@@ -15,7 +15,7 @@ from engine import AnchorSeries, ProcessEngine, SigningKey
 from engine.audit.trail import GENESIS, ChainEntry, digest
 from engine.store import HistoryRow, InstanceRow
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
+from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver

@@ -13,7 +13,7 @@ from sqlalchemy import text
 from engine import EngineConfig, HandlerContext, Incident, JobState, Ports
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import STORES, SoakWorkspace
+from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver

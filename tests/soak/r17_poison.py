@@ -13,9 +13,9 @@ from tests.soak.harness.diagrams import alarm, one_step, plain
 from tests.soak.harness.numbers import rows
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNER
+from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.engine.bpmn import process
 from workflows.install import open_engine
 

@@ -17,13 +17,13 @@ from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from engine import DatabaseUnavailable, ProcessEngine
-from tests.soak.harness.climbers import WorkerPool, running_workers
-from tests.soak.harness.country_on_paper import ReachedLevel, ReminderModel
-from tests.soak.harness.five_years import DeadlineWorkload
+from tests.soak.harness.deadline_workload import DeadlineWorkload
+from tests.soak.harness.expected_reminders import ReachedLevel, ReminderModel
+from tests.soak.harness.manual_clock_workers import WorkerPool, running_workers
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
-from tests.soak.harness.place import SoakWorkspace, restart_at_once
+from tests.soak.harness.workspace import SoakWorkspace, restart_at_once
 from tests.support.clock import ManualClock
-from tests.support.core.wall_calendar import DAY, SATURDAY
+from tests.support.core.reference_calendar import DAY, SATURDAY
 from tests.support.deadlines.reference_escalation import OFFICES_OPEN, THAILAND
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.deadlines.due_dates.models import DeadlineEvent

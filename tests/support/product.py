@@ -14,8 +14,8 @@ from sqlalchemy import delete
 from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
 from tests.support.participation.comment_period import assume_meeting_day_over
-from tests.support.speedups.driven_once import cached_scenario_step, register_cacheable_engine
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
+from tests.support.speedups.scenario_cache import cached_scenario_step, register_cacheable_engine
 from tests.support.web import Browser, new_browser
 from web import create_app
 from web.core.config.settings import Settings

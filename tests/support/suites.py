@@ -9,7 +9,7 @@ from typing import Any, Final
 
 import pytest
 
-from tests.support.speedups import turns
+from tests.support.speedups import sampling
 from tests.support.speedups.longest_first import scheduling_rank
 
 _LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").splitlines()
@@ -32,7 +32,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_report_header() -> str:
-    return "Sampling: off (TESTS_IN_FULL=1)" if turns.IN_FULL else f"Sampling: TEST_SEED={turns.SEED}"
+    return "Sampling: off (TESTS_IN_FULL=1)" if sampling.IN_FULL else f"Sampling: TEST_SEED={sampling.SEED}"
 
 
 def is_listed(test: str) -> bool:
@@ -58,18 +58,18 @@ def unsampled_scenarios(tests: set[str]) -> set[str]:
             modules.setdefault(name.partition("::")[0], []).append(test)
     left_out = set()
     for module, repeats in modules.items():
-        left_out |= set(repeats) - set(turns.sample_cases(repeats, module, every=4))
+        left_out |= set(repeats) - set(sampling.sample_cases(repeats, module, every=4))
     return left_out
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep the chosen suite. Long modules come first, so that no worker is left alone with one at the end."""
-    _collected["sampled"] = turns.counts["cases"]
-    repeats = set() if turns.IN_FULL else set(_repeating_sql(items))
+    _collected["sampled"] = sampling.counts["cases"]
+    repeats = set() if sampling.IN_FULL else set(_repeating_sql(items))
     scenarios = unsampled_scenarios({item.nodeid for item in items if item not in repeats})
     repeats |= {item for item in items if item.nodeid in scenarios}
-    turns.counts.clear()
+    sampling.counts.clear()
     suite = config.getoption("suite")
     other = {item for item in items if suite not in {None, _suite_of(item)}} - repeats
     _collected.update(repeats=len(repeats), other=len(other))
@@ -80,7 +80,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
     if hasattr(session.config, "workeroutput"):
-        session.config.workeroutput["left_out"] = dict(_collected), dict(turns.counts)
+        session.config.workeroutput["left_out"] = dict(_collected), dict(sampling.counts)
 
 
 @pytest.hookimpl(optionalhook=True)
@@ -88,17 +88,17 @@ def pytest_testnodedown(node: Any) -> None:
     collected, counts = getattr(node, "workeroutput", {}).get("left_out", ({}, {}))
     for name, number in collected.items():
         _collected[name] = number
-    turns.counts.update(counts)
+    sampling.counts.update(counts)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    counts = turns.counts
+    counts = sampling.counts
     lines = []
     if suite := config.getoption("suite"):
         lines.append(f"{_collected['other']:,} tests belong to `{_OTHER_COMMAND[suite]}`.")
     if _collected["sampled"] or _collected["repeats"] or counts["cases"]:
         lines.append(
-            f"TEST_SEED={turns.SEED} left out {_collected['sampled'] + counts['cases']:,} similar cases "
+            f"TEST_SEED={sampling.SEED} left out {_collected['sampled'] + counts['cases']:,} similar cases "
             f"and {_collected['repeats']:,} PostgreSQL repeats. TESTS_IN_FULL=1 runs them, and more random rounds."
         )
     if counts["matrix"] > counts["matrix_checked"]:
@@ -137,4 +137,4 @@ def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
         elif item.get_closest_marker("cases_repeat_sql"):
             cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
     for name, alike in cases.items():
-        yield from set(alike) - set(turns.sample_cases(sorted(alike, key=lambda item: item.nodeid), name, every=4))
+        yield from set(alike) - set(sampling.sample_cases(sorted(alike, key=lambda item: item.nodeid), name, every=4))

@@ -13,7 +13,7 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from tests.upgrades.build import RELEASES
 from tests.upgrades.cases import Case
 from tests.upgrades.office import Office

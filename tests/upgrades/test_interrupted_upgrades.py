@@ -23,7 +23,7 @@ from engine import (
 from engine.codec import dumps, loads
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.upgrades.conftest import Released
 from tests.upgrades.story import Stage
 

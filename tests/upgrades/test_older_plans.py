@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from engine import ObstacleCode
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
-from tests.acceptance.plans.test_nobody_is_stranded import stuck
+from tests.acceptance.plans.test_no_stalled_plans import stuck
 from tests.acceptance.story import LETTER, Story
 from tests.support.files.letters import letters_of_all
 from tests.upgrades.build import RELEASES

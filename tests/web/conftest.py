@@ -13,7 +13,7 @@ from engine import Task
 from tests.support.engine.bpmn import process
 from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.speedups.driven_once import known_ways
+from tests.support.speedups.scenario_cache import known_ways
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
 from web import load_error_messages
 

@@ -15,8 +15,8 @@ from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, PLAN, blueprint, cacheable_response
-from web.public.gate import masked
 from web.public.outline import PublicPlanOutline, outline_of
+from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
 from web.public.topics import chosen_topic
 from workflows.participation.documents.public_books import public_book

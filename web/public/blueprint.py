@@ -10,7 +10,7 @@ from flask import Blueprint, Response, abort, make_response, request, url_for
 
 from web.core.composition import composition
 from web.core.http.public_site import PREFIX
-from web.public.gate import PAGES_OF_AREAS, mask_response, masked, masked_markup, public_on_purpose
+from web.public.output_masking import PAGES_OF_AREAS, mask_response, masked, masked_markup, public_on_purpose
 
 PLAN: Final = "/<unit>/<cycle>"
 ROUND: Final = f"{PLAN}/<int:number>"

@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import clock_time, number, short_date, weekday_date
 from web.core.text.labels import BODIES, FORUM_NOTES, label
-from web.public.gate import public_on_purpose
+from web.public.output_masking import public_on_purpose
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.participation.opinions.public_queries import Forum, PublicPlan
 from workflows.participation.opinions.public_stages import FORUM, PublicStage, StageProgress

@@ -21,8 +21,8 @@ from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import computing
 from web.public import labels
 from web.public.blueprint import blueprint, cacheable_response, full_address
-from web.public.gate import masked
 from web.public.outline import outline_of
+from web.public.output_masking import masked
 from workflows.core.calendar import BANGKOK
 from workflows.core.thai import shortened
 from workflows.participation.opinions import public_queries

@@ -10,7 +10,7 @@ from web.core.composition import Reading, reading
 from web.core.permissions.route_guards import public
 from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from web.public.blueprint import ROUND, blueprint, cacheable_response
-from web.public.gate import masked
+from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.participation.opinions import public_queries

@@ -28,8 +28,8 @@ from tests.acceptance.administration.installation import (
 )
 from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
-from tests.support.servers.post_office import SmtpProcess, running_smtp_server
-from tests.support.speedups.turns import IN_FULL
+from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
+from tests.support.speedups.sampling import IN_FULL
 from web.core.config.settings_file import read_file
 from workflows import install
 from workflows.organization.models import Person

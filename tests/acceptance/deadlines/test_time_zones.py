@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from tests.support.deadlines.zone_scenario import run_zone_scenario
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 
 ROOT = Path(__file__).resolve().parents[3]
 ZONES = ("America/New_York", "UTC", "Asia/Bangkok")[: rounds(1, 3)]

@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.acceptance.plans.test_what_people_read import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
+from tests.acceptance.plans.test_consistent_plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.notifications.sending import SITE
 from tests.support.participation.answers import single_form_consultation
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
-from tests.support.servers.receiving import Receiver, receiver
+from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
 from web.core.encryption import cipher_for_settings
 from web.notifications.delivery.channels import transports_of

@@ -21,8 +21,8 @@ from tests.acceptance.participation.test_opinion_precondition import (
     repair,
     send,
 )
-from tests.acceptance.processes.test_left_out_decisions import BOB
-from tests.acceptance.processes.test_nobody_decides_for_a_body import Station
+from tests.acceptance.processes.test_protected_committee_decisions import Station
+from tests.acceptance.processes.test_skipped_decisions import BOB
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.participation.answers import consultation_without_answering
 from tests.support.participation.comment_period import wait_for_closing

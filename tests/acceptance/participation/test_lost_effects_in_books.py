@@ -15,7 +15,7 @@ from tests.acceptance.participation.test_opinion_precondition import (
     meet,
     to_the_announcement,
 )
-from tests.acceptance.processes.test_left_out_decisions import leave_out
+from tests.acceptance.processes.test_skipped_decisions import leave_out
 from tests.acceptance.story import A_PDF, MEETING
 from tests.support.participation.answers import answer_all
 from workflows.participation.opinions.answers.effects import add_effect

@@ -10,9 +10,9 @@ import pytest
 from sqlalchemy import select, text
 
 from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep, StateConflict
-from tests.acceptance.plans.test_nobody_is_stranded import stuck
-from tests.acceptance.processes.test_left_out_decisions import ANN, BOB, WHY, leave_out
-from tests.acceptance.processes.test_nobody_decides_for_a_body import Station, deploy_again
+from tests.acceptance.plans.test_no_stalled_plans import stuck
+from tests.acceptance.processes.test_protected_committee_decisions import Station, deploy_again
+from tests.acceptance.processes.test_skipped_decisions import ANN, BOB, WHY, leave_out
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.soak.harness.site import wait_for
 from tests.support.participation.answers import (

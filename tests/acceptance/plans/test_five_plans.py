@@ -11,9 +11,9 @@ import pytest
 from typing_extensions import override
 
 from tests.acceptance.story import A_PDF
-from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
+from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from workflows import install
 from workflows.organization.bodies import DecisionBody
 from workflows.plans import commands

@@ -16,9 +16,9 @@ from sqlalchemy import select
 
 from engine import ProcessEngine, TaskFilter
 from tests.support.clock import ManualClock
-from tests.support.pages.reading import duplicate_inbox_rows, inbox_row_texts
+from tests.support.pages.inbox_rows import duplicate_inbox_rows, inbox_row_texts
 from tests.support.product import Product
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from web.organization.accounts.demo import create_demo_accounts
 from workflows import install
 from workflows.budget.action_plans.rules.checks import edition_checks

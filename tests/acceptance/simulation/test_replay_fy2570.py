@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from tests.support.command import Command
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from web.benchmarks.throwaway_postgres import Postgres
 from web.cli.replay import _run_with_progress
 from workflows.simulation.replay import ReplayResult

@@ -21,8 +21,8 @@ from engine import HandlerContext, Ports, ProcessEngine, open_database, upgrade
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import served
-from tests.support.security.poison import ATTACKS, PayloadWriter
-from tests.support.speedups.turns import IN_FULL, rounds
+from tests.support.security.xss_payloads import ATTACKS, PayloadWriter
+from tests.support.speedups.sampling import IN_FULL, rounds
 from tests.support.web import Browser as Client
 from tests.upgrades import planning
 from tests.upgrades.build import RELEASES

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.organization.staffed import StaffedInstallation, code_in
+from tests.support.organization.staffed_installation import StaffedInstallation, code_in
 from tests.support.pages.browser import ConsoleErrors, overflow, served, violations
-from tests.support.servers.post_office import SmtpProcess
+from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 
 pytestmark = pytest.mark.browser

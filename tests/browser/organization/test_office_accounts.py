@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.organization.staffed import StaffedInstallation
+from tests.support.organization.staffed_installation import StaffedInstallation
 from tests.support.pages.browser import ConsoleErrors, overflow, served, violations
-from tests.support.servers.provider import open_provider
+from tests.support.servers.openid_provider import open_provider
 
 pytestmark = pytest.mark.browser
 

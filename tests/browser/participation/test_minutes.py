@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.plans.test_a_plan_by_hand import write_date
+from tests.browser.plans.test_provincial_plan_journey import write_date
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, served, sign_in
 from tests.support.pages.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.pages.thai_marks import clipped_pixel_rows

@@ -5,11 +5,11 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_a_plan_by_hand import write_date
+from tests.browser.plans.test_provincial_plan_journey import write_date
 from tests.integration.participation.opinions.test_report import REPORT, to_amending, write
 from tests.support.budget.promises import BEFORE, WHY, promise, resolve, set_budget, submit
 from tests.support.pages.browser import assert_accessible, sign_in, violations
-from tests.support.pages.leaving import warns_on_reload
+from tests.support.pages.unsaved_warning import warns_on_reload
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import CHAPTER, WEIR, enter_opinions, group_opinions, open_hearing, uid_of
 from tests.support.plans.drafting import LAMPANG

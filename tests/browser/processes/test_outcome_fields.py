@@ -5,8 +5,8 @@ from lxml import html
 from playwright.sync_api import expect
 
 from tests.support.pages.browser import assert_accessible, served, sign_in
-from tests.support.pages.by_forms import text_at_xpath
-from tests.support.plans.bodies import ReviewStory
+from tests.support.pages.form_users import text_at_xpath
+from tests.support.plans.reviewing_bodies import ReviewStory
 
 pytestmark = pytest.mark.browser
 

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps
 from tests.browser.processes.editing.test_every_shape import LATIN, NOT_OURS
-from tests.browser.processes.editing.test_steps_between import MIDDLE, has_room
+from tests.browser.processes.editing.test_insert_step import MIDDLE, has_room
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, select_element, sign_in, violations
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Office

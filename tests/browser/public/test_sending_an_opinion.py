@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from tests.support.pages.browser import ConsoleErrors, flaws
 from tests.support.participation.opinions import WEIR, open_hearing, uid_of
-from tests.support.participation.senders import SAY, rows
+from tests.support.participation.public_client import SAY, rows
 from workflows.plans.models import Opinion
 
 pytestmark = pytest.mark.browser

@@ -14,7 +14,7 @@ import pytest
 from sqlalchemy import select, text, update
 
 from engine import Actor, HistoryFilter, InboxFilter, TaskList
-from tests.support.core.explained_country import ADMIN, MINISTRY, NOW, PLANNER, QueryPlanInspector
+from tests.support.core.query_plans import ADMIN, MINISTRY, NOW, PLANNER, QueryPlanInspector
 from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
 from workflows.deadlines.due_dates.models import TaskDeadline

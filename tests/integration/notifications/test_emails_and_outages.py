@@ -2,7 +2,7 @@
 
 from engine import DatabaseUnavailable
 from tests.support.notifications.sending import NotificationOffice
-from tests.support.servers.post_office import running_smtp_server
+from tests.support.servers.smtp_process import running_smtp_server
 from web.notifications.delivery import worker
 from workflows.notifications.channels import Channel
 

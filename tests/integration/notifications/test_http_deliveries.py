@@ -17,9 +17,9 @@ from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
 from engine import SYSTEM, SystemClock
 from tests.support.notifications.sending import SITE, NotificationOffice
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import LineMock
-from tests.support.servers.receiving import Receiver, receiver
+from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
 from web.core.encryption import cipher_for_settings
 from web.core.outbound import http_client

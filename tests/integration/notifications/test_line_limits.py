@@ -8,9 +8,9 @@ import pytest
 
 from tests.integration.notifications.test_http_deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
-from tests.support.organization.staffed import StaffedInstallation
+from tests.support.organization.staffed_installation import StaffedInstallation
 from tests.support.servers.http_mocks import HttpMock, LineMock
-from tests.support.servers.mail_clerk import scripted_smtp_server
+from tests.support.servers.scripted_smtp import scripted_smtp_server
 from web.cli.doctor.line import line as check_line
 from web.core.config.settings import Settings
 from web.core.encryption import cipher_for_settings

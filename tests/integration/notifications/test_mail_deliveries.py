@@ -14,8 +14,8 @@ import pytest
 from engine import SYSTEM, SystemClock
 from tests.support.notifications.sending import SITE, NotificationOffice
 from tests.support.servers.certificates import self_signed
-from tests.support.servers.hosts import refusing_port
-from tests.support.servers.post_office import SmtpProcess, running_smtp_server
+from tests.support.servers.fake_dns import refusing_port
+from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
 from web.core.outbound.smtp import MailUnavailable, check, read_address, send
 from web.notifications.delivery import worker as courier
 from web.notifications.delivery.worker import Courier

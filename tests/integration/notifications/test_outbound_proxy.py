@@ -11,7 +11,7 @@ import pytest
 
 from tests.integration.notifications.test_http_deliveries import Reaching
 from tests.support.servers.certificates import self_signed, server_context
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import HttpMock, ProxyMock
 from tests.support.servers.web_push import Subscriber, write_push_key
 from web.cli.context import read_settings

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ProcessEngine, open_database
 from tests.support.clock import ManualClock
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
 from workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule

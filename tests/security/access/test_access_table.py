@@ -18,7 +18,7 @@ from tests.security.requests.test_headers import check_headers
 from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import PermissionSite
-from tests.support.speedups.turns import IN_FULL, counts, one_of_each, sample_cases
+from tests.support.speedups.sampling import IN_FULL, counts, one_of_each, sample_cases
 from tests.support.web_areas import ROUTES, routes_by_key
 from web.core.permissions.access_terms import (
     CYCLE_DESK,

@@ -17,7 +17,7 @@ from engine import SYSTEM, Actor, InboxFilter, TaskList
 from tests.support.security.canaries import CANARIES, plant, send_to_review
 from tests.support.security.permission_requests import UNKNOWN_ID
 from tests.support.security.permissions import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, PermissionSite
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.plans.models import Observation, PlanFile

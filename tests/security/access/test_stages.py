@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.security.permissions import CYCLE, LAMPANG, PDF, PermissionSite
-from tests.support.speedups.turns import one_of_each, sample_cases
+from tests.support.speedups.sampling import one_of_each, sample_cases
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory

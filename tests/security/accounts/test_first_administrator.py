@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import ProcessEngine
-from tests.support.security.addresses import addresses
+from tests.support.security.route_urls import addresses
 from tests.support.web import PASSWORD, Browser, OfficeDirectory
 from web import create_app
 from web.core.config.settings import Settings

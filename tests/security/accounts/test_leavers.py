@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from engine import SYSTEM
-from tests.support.organization.staffed import TUESDAY, StaffedInstallation, set_password
+from tests.support.organization.staffed_installation import TUESDAY, StaffedInstallation, set_password
 from tests.support.web import PASSWORD, Browser
 from web.core.encryption import SecretCipher
 from web.organization.accounts.credentials import two_factor

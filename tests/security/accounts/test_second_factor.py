@@ -25,7 +25,7 @@ from tests.support.organization.accounts import (
     submit_two_factor_code,
     with_cookie,
 )
-from tests.support.security.addresses import addresses
+from tests.support.security.route_urls import addresses
 from tests.support.web import PASSWORD
 from web.core.permissions.route_guards import AccessLevel, access_of
 from web.organization.accounts.credentials import two_factor

@@ -15,8 +15,8 @@ from engine.feel import environment
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.driver import Driver
-from tests.support.security.watch import COMPILES, CONNECTS, RUNS, monitor_side_effects
-from tests.support.speedups.turns import rounds
+from tests.support.security.side_effect_monitor import COMPILES, CONNECTS, RUNS, monitor_side_effects
+from tests.support.speedups.sampling import rounds
 from tests.support.web import Browser, Office
 
 GENERATED = rounds(1_000, 10_000)

@@ -25,8 +25,8 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.security.addresses import addresses
-from tests.support.speedups.turns import sample_cases
+from tests.support.security.route_urls import addresses
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
 from web.core.config.settings import Settings
 from web.core.permissions.route_guards import DECLARATION, Access, AccessLevel

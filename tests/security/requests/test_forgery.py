@@ -14,7 +14,7 @@ from tests.support.files.word_files import document, p
 from tests.support.security.identities import Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import LAMPANG, PermissionSite
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import AccessTarget, ExpectedResponse, Route
 from workflows.plans.models import FileRead

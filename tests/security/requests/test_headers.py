@@ -15,8 +15,8 @@ from werkzeug.test import TestResponse
 
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.security.addresses import addresses
-from tests.support.speedups.turns import sample_cases
+from tests.support.security.route_urls import addresses
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
 
 SECURE = "https://localhost"

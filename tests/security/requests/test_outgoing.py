@@ -20,8 +20,8 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.security.watch import CONNECTS, monitor_side_effects
-from tests.support.speedups.turns import sample_cases
+from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
 
 ADDRESSES = [

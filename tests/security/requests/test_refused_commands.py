@@ -14,7 +14,7 @@ from tests.security.requests.test_forgery import SIGNED_OTHERWISE, methods_at
 from tests.support.security.identities import ANONYMOUS, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import PermissionSite
-from tests.support.speedups.turns import is_sampled
+from tests.support.speedups.sampling import is_sampled
 from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import ExpectedResponse, Route
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.security.source_code.dangers import dangers
+from tests.security.source_code.unsafe_patterns import dangers
 
 ROOT = Path(__file__).resolve().parents[3]
 FOLDERS = ("engine", "workflows", "web", "migrations")
@@ -22,7 +22,10 @@ ALLOWED = {
     ("workflows/data/versions.py", "SQL from strings"): OUR_CONSTANTS,
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
-    ("web/public/gate.py", "raw markup"): "previews: the input is escaped, and so is every text that masking changes",
+    (
+        "web/public/output_masking.py",
+        "raw markup",
+    ): "previews: the input is escaped, and so is every text that masking changes",
     ("workflows/core/personal_data/documents.py", "starts programs"): "our own parser script, without a shell",
     ("workflows/plans/seals/later_changes.py", "starts programs"): "our own parser script, without a shell",
     ("workflows/imports/readers/formats/xls.py", "starts programs"): "our own parser script, without a shell",

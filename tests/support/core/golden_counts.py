@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Iterator
 from pathlib import Path
 
-from tests.support.core.wall_calendar import DAY, slow_count
+from tests.support.core.reference_calendar import DAY, slow_count
 from workflows.core.calendar.shipped_holidays import shipped_holidays
 from workflows.organization.geography import areas_of_code
 

@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
-from tests.support.core.wall_calendar import DAY, slow_is_working
+from tests.support.core.reference_calendar import DAY, slow_is_working
 
 THAILAND = dt.timezone(dt.timedelta(hours=7))
 OFFICES_OPEN = dt.time(8, 30)

@@ -19,7 +19,7 @@ from playwright.sync_api import Browser, Locator, Page, Playwright
 from werkzeug.serving import make_server
 
 from engine import SYSTEM
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from tests.support.system_packages import find_chromium
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from tests.support.participation.opinions import write_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from workflows.participation.invitations.issuing import add_invitee
 from workflows.participation.invitations.links import code_of
 from workflows.participation.invitations.queries import list_invitees

@@ -9,7 +9,7 @@ from engine import UnitOfWork
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, chapter, content_of
 from tests.support.product import Product
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.intake import public_submission
 from workflows.participation.opinions.register import NewOpinion, add_opinions

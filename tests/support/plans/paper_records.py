@@ -11,7 +11,7 @@ from sqlalchemy import select
 from engine import SYSTEM, Actor
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from tests.support.web import PASSWORD, new_browser
 from web import create_app
 from web.core.config.settings import Settings

@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import ReviewStory
-from tests.web.plans.decisions.test_what_is_signed import add
+from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.web.plans.decisions.test_files_for_signing import add
 from workflows.plans.models import PlanFile
 
 LAMPANG = "TH-52"

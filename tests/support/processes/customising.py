@@ -6,7 +6,7 @@ import json
 
 from engine import Actor, DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
-from tests.support.processes.with_law import FIRST, SECOND
+from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.support.web import GOVERNOR
 
 STEPS = {"write": "ยกร่าง", "check": "ตรวจวงเงิน", "sign": "ลงนาม"}

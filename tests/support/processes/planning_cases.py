@@ -18,7 +18,7 @@ from tests.support.clock import ManualClock
 from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.processes.diagram_edits import APPROVAL
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from workflows import install
 from workflows.budget.action_plans.process.opening import add_to_cycle, open_action_plans
 from workflows.core.calendar import day_of

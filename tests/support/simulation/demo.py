@@ -11,7 +11,7 @@ import tempfile
 from contextlib import closing, contextmanager
 from unittest.mock import patch
 
-from tests.support.speedups.made_once import copy_cached_folder
+from tests.support.speedups.database_cache import copy_cached_folder
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock

@@ -99,7 +99,7 @@ def _python_arguments(command: Any) -> list[str] | None:
 
 
 def _warm_up(folder: Path) -> None:
-    from tests.support.speedups.compiled_once import install_compilation_caches, keep_templates_in
+    from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
     from web.cli.serve.application import make_application
     from web.core.config.settings import Settings
 

@@ -11,7 +11,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from tests.support.core.golden_counts import TABLE
-from tests.support.core.wall_calendar import slow_count, slow_is_working
+from tests.support.core.reference_calendar import slow_count, slow_is_working
 from workflows.core.calendar import (
     DaysOff,
     NonWorkingDay,

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.imports import list_layouts as known
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from workflows.budget.readers.budget.reader import read_budget
 from workflows.budget.readers.progress.reader import read_progress
 from workflows.data.imports.reader import read_indicators

@@ -18,7 +18,7 @@ from tests.support.organization.staff_lists import (
     staff_line,
     states,
 )
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from workflows.organization.roles import UnitKind, role_of, split_group
 from workflows.organization.staff_import.preview import LineState
 from workflows.organization.staff_import.proposed_term import AppointmentChangeKind

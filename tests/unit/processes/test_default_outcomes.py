@@ -6,7 +6,7 @@ from contextlib import closing
 import pytest
 
 from engine import DiagramSteps
-from tests.support.engine.stuck import joined_before
+from tests.support.engine.stuck_paths import joined_before
 from tests.support.processes.deletions import without
 from workflows import install
 from workflows.core.process_ids import ORDER

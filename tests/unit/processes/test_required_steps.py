@@ -14,7 +14,7 @@ import pytest
 from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import flow, line
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle, required_by
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps

@@ -10,7 +10,7 @@ from lxml import etree
 from engine import ChangeRefused, DiagramSteps
 from engine.bpmn.layout.drawn import PLANE, DiagramPlane
 from engine.bpmn.layout.routes import crosses
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from workflows import install
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle

@@ -10,13 +10,13 @@ from sqlalchemy import select
 from engine import SYSTEM, Actor
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_page import search
 from tests.web.administration.test_audit_signatures import LAST, TEAM, said, to_signature
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_authority_for_two import (
+from tests.web.organization.approvals.test_account_change_approval import (
     AUDITOR,
     GOVERNOR,
     SLIP,
@@ -25,8 +25,8 @@ from tests.web.organization.approvals.test_authority_for_two import (
     kept,
     name,
 )
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, PLANNER, add, story, take_out, words
-from tests.web.processes.repairs.test_left_out_pages import BOTH
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, add, story, take_out, words
+from tests.web.processes.repairs.test_skipped_signature_pages import BOTH
 from tests.web.processes.repairs.test_skips_in_messages import skip
 from web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from web.organization.accounts.credentials.password_hashing import hash_password

@@ -18,12 +18,12 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR, GOVERNOR, account, name
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, words
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR, GOVERNOR, account, name
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, words
 from web.administration.audit import verify_views, views
 from web.administration.audit.anchors.delivery import write_anchor
 from web.core.composition import EXTENSION

@@ -15,9 +15,9 @@ from tests.acceptance.story import LETTER
 from tests.support.plans.drafting import LAMPANG
 from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR
 from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, _skip, _to_invitation, _token
+from tests.web.processes.repairs.test_skipped_signature_pages import BASIS, BOTH, FIRST, _skip, _to_invitation, _token
 from web.core.composition import EXTENSION
 from web.core.forms.repair_fields import has_words
 from workflows.plans.models import Decision, PlanFile

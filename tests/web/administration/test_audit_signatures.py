@@ -14,14 +14,14 @@ from sqlalchemy import select
 from engine import SYSTEM, Actor
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.web.administration.test_audit_page import search
 from tests.web.administration.test_audit_report import behind_the_back
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_acts_for_two import day
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR, DEPUTY, GOVERNOR, kept, name
-from tests.web.plans.decisions.test_what_is_signed import AFTER, LAMPANG, PLANNER, add, story, words
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR, DEPUTY, GOVERNOR, kept, name
+from tests.web.organization.approvals.test_two_person_approval import day
+from tests.web.plans.decisions.test_files_for_signing import AFTER, LAMPANG, PLANNER, add, story, words
 from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
 from workflows.organization.positions.appointments import appoint

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import func, select, update
 
 from engine import SYSTEM
-from tests.support.plans.bodies import fields_of
+from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.product import Product
 from tests.web.plans.test_plan_files import fetch, files_of, send
 from tests.web.plans.test_plan_pages import LAMPANG, LAMPHUN, PLANNER, as_, words

@@ -9,7 +9,7 @@ from sqlalchemy import update
 
 from tests.support.api.api_models import files
 from tests.support.api.client import api as api  # noqa: PLC0414
-from tests.unit.core.test_turns import house as house  # noqa: PLC0414
+from tests.unit.core.test_request_scheduling import house as house  # noqa: PLC0414
 from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
 from web.api.v2 import waiting
 from web.api.v2.waiting import EXTENSION, WaiterQuota, Watcher

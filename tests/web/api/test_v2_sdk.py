@@ -17,7 +17,7 @@ import pytest
 from tests.support.api.api_models import DESK, FORM, OWN, files, post, start
 from tests.support.api.client import Api, api, credentials
 from tests.support.engine.bpmn import bundle, process
-from tests.unit.core.test_turns import House, house
+from tests.unit.core.test_request_scheduling import House, house
 
 __all__ = ["api", "house"]
 

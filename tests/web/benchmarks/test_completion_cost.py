@@ -9,7 +9,7 @@ from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
-from tests.support.pages.by_forms import FormUsers
+from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
 from web.benchmarks.application import http
 from web.benchmarks.application.clients import complete

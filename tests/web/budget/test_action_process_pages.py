@@ -9,7 +9,7 @@ from lxml import html
 from werkzeug.datastructures import MultiDict
 
 from tests.support.budget.action_plans import ActionOffice
-from tests.support.plans.bodies import fields_of
+from tests.support.plans.reviewing_bodies import fields_of
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.models import Decision, Document, Edition

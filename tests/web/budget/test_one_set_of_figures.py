@@ -17,7 +17,7 @@ from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from web.api.mounting import mount_api
 from web.core.composition import EXTENSION
 from workflows.budget.evaluation.scopes import EvaluationScope

@@ -16,7 +16,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine import SYSTEM
 from tests.support.product import Product
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify

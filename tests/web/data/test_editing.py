@@ -8,7 +8,7 @@ import pytest
 
 from engine import NotAuthorized
 from tests.support.data.catalogue import Catalogue, record_values
-from tests.support.pages.by_forms import FormUsers, text_at_xpath
+from tests.support.pages.form_users import FormUsers, text_at_xpath
 from workflows.data.decisions import undo
 from workflows.data.errors import MeasureNotFound
 from workflows.data.measures import archive_measure, owner_position, possible_owners

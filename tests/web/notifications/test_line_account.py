@@ -9,8 +9,8 @@ import json
 import re
 from pathlib import Path
 
-from tests.support.organization.staffed import StaffedInstallation
-from tests.support.servers.receiving import receiver
+from tests.support.organization.staffed_installation import StaffedInstallation
+from tests.support.servers.http_receiver_process import receiver
 
 SECRET = "of the channel"
 

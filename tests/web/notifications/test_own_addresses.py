@@ -16,7 +16,7 @@ import pytest
 from engine import SYSTEM
 from tests.security.requests.test_outgoing import ADDRESSES
 from tests.support.product import Product
-from tests.support.security.watch import CONNECTS, monitor_side_effects
+from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
 from tests.support.web import Browser
 from web.notifications.preferences import LINE_CODE_LIFETIME
 from workflows.core.calendar import day_of, end_of_business

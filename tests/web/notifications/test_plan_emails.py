@@ -16,13 +16,13 @@ from sqlalchemy import select
 from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.files.letters import docx_text
-from tests.support.plans.bodies import ReviewStory, fields_of
 from tests.support.plans.drafting import LAMPANG as DRAFTED
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.unit.plans.documents.test_letters import PICTURE
 from tests.web.organization.approvals.conftest import SECOND
-from tests.web.organization.approvals.test_ways_round import approve
+from tests.web.organization.approvals.test_approval_bypass import approve
 from tests.web.plans.test_plan_files import send
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project

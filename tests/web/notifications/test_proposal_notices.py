@@ -11,7 +11,7 @@ import pytest
 
 from engine import Actor
 from tests.support.engine.bpmn import process
-from tests.support.processes.with_law import files_of
+from tests.support.processes.statutory_step import files_of
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.notifications.kinds import MessageKind

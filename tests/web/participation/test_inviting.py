@@ -13,8 +13,8 @@ from sqlalchemy import select, update
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Base
-from tests.support.organization.staffed import PLANNERS, SITE, StaffedInstallation, code_in, set_password
-from tests.support.servers.post_office import SmtpProcess
+from tests.support.organization.staffed_installation import PLANNERS, SITE, StaffedInstallation, code_in, set_password
+from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 from web import create_app
 from web.core.config.providers import Provider

@@ -26,10 +26,10 @@ from tests.support.participation.invitations import (
     planner,
 )
 from tests.support.participation.opinions import round_transaction
-from tests.support.participation.senders import post, rows, send_public_opinion
+from tests.support.participation.public_client import post, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
-from tests.support.servers.post_office import running_smtp_server
+from tests.support.servers.smtp_process import running_smtp_server
 from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from web.core.outbound.smtp import MailUnavailable

@@ -17,7 +17,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
-from tests.web.plans.test_acts_that_others_feel import begin, filled, to_the_minutes
+from tests.web.plans.test_effect_confirmation import begin, filled, to_the_minutes
 from web.administration.backups.stores import named_files
 from workflows.core.calendar import day_of
 from workflows.organization.roles import UnitKind

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.crawl import Visitor, traced_statements
-from tests.support.plans.bodies import story_after
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.reviewing_bodies import story_after
 from tests.web.plans.test_plan_overview import write_plan
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -94,7 +94,7 @@ def agenda_counts(bodies, units, year):
 def test_more_plans_add_no_statements_to_a_national_agenda(sqlite_url, tmp_path, monkeypatch):
     provinces = ["TH-50", "TH-51", "TH-52", "TH-58"]
     units = [UnitOfCycle(code, PlanLevel.PROVINCE, code, "NORTH", "NU1") for code in provinces]
-    monkeypatch.setattr("tests.support.plans.bodies.UNITS", units)
+    monkeypatch.setattr("tests.support.plans.reviewing_bodies.UNITS", units)
     with story_after(sqlite_url, tmp_path) as bodies:
         few = agenda_counts(bodies, provinces[:2], 2569)
         many = agenda_counts(bodies, provinces, 2570)

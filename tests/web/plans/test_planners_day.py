@@ -12,9 +12,9 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import ReviewStory, fields_of
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
 
 SHAPED = "ให้ทบทวน\n\n- เกษตร\n  - ข้าว\nหน่วยงาน\tส่งแล้ว\nเกษตร\t1"
 

@@ -15,7 +15,7 @@ from dataclasses import replace
 from typing import Any
 from unittest.mock import patch
 
-from tests.support.pages.by_forms import FormUsers
+from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
 
-from tests.support.engine.stuck import injected, search_time, strict_engine
+from tests.support.engine.stuck_paths import injected, search_time, strict_engine
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from workflows.core.process_ids import ORDER

@@ -20,7 +20,7 @@ from tests.support.pages.task_targets.clicks import Clicks
 from tests.support.pages.task_targets.demo_run import demo_run, load_demo
 from tests.support.pages.task_targets.pages import TaskPages
 from tests.support.pages.task_targets.scripts import reach_draft, statutory_path
-from tests.support.speedups.warm_pages import new_page
+from tests.support.speedups.browser_page_pool import new_page
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 

@@ -20,7 +20,7 @@ from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import public
 from web.public.blueprint import CACHE_SECONDS, blueprint
-from web.public.gate import masked, public_on_purpose
+from web.public.output_masking import masked, public_on_purpose
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.spreadsheets import Value, csv_lines
 from workflows.data.models import number_text

@@ -18,7 +18,7 @@ from web.core.task_forms.values import clean_text
 from web.data.labels import kind_label, period_label
 from web.data.releases import labels
 from web.public.blueprint import blueprint, cacheable_response
-from web.public.gate import public_on_purpose
+from web.public.output_masking import public_on_purpose
 from web.public.paging import MAX_ROWS
 from workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
 from workflows.data.periods import first_day, period_containing

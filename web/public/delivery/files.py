@@ -15,7 +15,7 @@ from web.core.http.downloads import download, download_sheet
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
 from web.public.delivery.views import YEAR, requested_release
-from web.public.gate import masked
+from web.public.output_masking import masked
 from workflows.budget.ledger.breakdown import MAIN_PARTS, PARTS, BudgetBreakdown
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.releases.queries import ReleasedYear

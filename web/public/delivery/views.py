@@ -15,7 +15,7 @@ from web.core.permissions.route_guards import public
 from web.core.task_forms.values import clean_text
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
-from web.public.gate import masked
+from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
 from web.public.support.queries import support_of
 from workflows.budget.monitoring.releases.queries import ReleasedYear, find_released, released_years

@@ -24,9 +24,9 @@ from web.core.text.labels import SECTORS
 from web.core.text.typed_text import too_long_message
 from web.public.blueprint import blueprint, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.gate import masked, public_on_purpose
 from web.public.invitation.closed import link_closed
 from web.public.opinion_form import grace_of, source_of
+from web.public.output_masking import masked, public_on_purpose
 from workflows.core.thai import tidy
 from workflows.participation.opinions.intake.rate_limits import Doubt
 from workflows.participation.opinions.public_queries import public_unit

@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
-from tests.support.pages.leaving import warns_on_reload
+from tests.support.pages.unsaved_warning import warns_on_reload
 from tests.web.plans.checks.test_bulk_fixes import FINDINGS, fill, projects
 
 pytestmark = pytest.mark.browser

@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 from engine import SYSTEM, DiagramSteps, InstanceState, validate, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft, overflow, select_element, sign_in, violations
-from tests.support.processes.played_pieces import play_pieces
+from tests.support.processes.building_block_runs import play_pieces
 from tests.support.web import PLANNERS, Office
 from web.processes.drafts.views import new_diagram
 from workflows.install import rules

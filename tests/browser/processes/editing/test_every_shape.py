@@ -9,7 +9,7 @@ from engine import with_layout
 from engine.validation import validate
 from tests.support.engine.every_shape import every_shape
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft
-from tests.support.speedups.turns import IN_FULL, rounds
+from tests.support.speedups.sampling import IN_FULL, rounds
 from tests.support.web import Office
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

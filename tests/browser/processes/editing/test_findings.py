@@ -11,9 +11,16 @@ from engine import Problem, with_layout
 from engine.validation import Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.pages.browser import assert_accessible, edit_new_draft
-from tests.support.processes.broken_rules import E, S
-from tests.support.processes.healing import ANSWERS, IN_FORCE, OTHER_FILES, SUPPORTING_FILES, THREE_WAYS, examples
-from tests.support.speedups.turns import is_sampled
+from tests.support.processes.invalid_diagrams import E, S
+from tests.support.processes.quick_fix_cases import (
+    ANSWERS,
+    IN_FORCE,
+    OTHER_FILES,
+    SUPPORTING_FILES,
+    THREE_WAYS,
+    examples,
+)
+from tests.support.speedups.sampling import is_sampled
 from tests.support.web import Office
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
 from web.processes.text.findings import describe_problems

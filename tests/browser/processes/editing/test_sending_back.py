@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 from engine import DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, open_editor, select_element, sign_in
-from tests.support.processes.with_law import FIRST
+from tests.support.processes.statutory_step import FIRST
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
 

@@ -9,7 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from engine import Ports, with_layout
-from tests.support.engine.stuck import provincial_plan_with_dead_join
+from tests.support.engine.stuck_paths import provincial_plan_with_dead_join
 from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor
 from tests.support.web import Office
 from workflows.processes.definitions import bundle

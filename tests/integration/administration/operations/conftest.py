@@ -22,7 +22,7 @@ from typing_extensions import override
 
 from engine import ProcessEngine, SigningKey, SystemClock, open_database
 from tests.support.engine.bpmn import process
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from web.administration.operations.worker import HeartbeatWriter
 from web.cli import cli
 from workflows.core.calendar import seed_holidays

@@ -17,7 +17,7 @@ from engine import Ports, ProcessEngine, SignedAnchor, SigningKey, open_database
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from tests.support.servers.mail_clerk import ScriptedSmtp, scripted_smtp_server
+from tests.support.servers.scripted_smtp import ScriptedSmtp, scripted_smtp_server
 from web.administration.audit.anchors.delivery import Deliveries, channels_of
 from web.administration.audit.anchors.latest import undelivered
 from web.administration.audit.anchors.models import AnchorDelivery

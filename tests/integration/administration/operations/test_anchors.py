@@ -17,7 +17,7 @@ from tests.integration.administration.operations.conftest import Installation, u
 from tests.integration.administration.operations.forging import WITH_HASHES, WITHOUT_HASHES, Forger
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from web.administration.audit.anchors.delivery import write_anchor
 
 TAMPERINGS = {"sqlite": rounds(200, 1_000), "postgresql": rounds(40, 130)}

@@ -12,8 +12,8 @@ from sqlalchemy import insert, update
 from engine import SigningKey, SystemClock
 from tests.integration.administration.operations.conftest import Installation, beat, checks, pages
 from tests.support.engine.bpmn import process
-from tests.support.servers.hosts import refusing_port
-from tests.support.servers.mail_clerk import scripted_smtp_server
+from tests.support.servers.fake_dns import refusing_port
+from tests.support.servers.scripted_smtp import scripted_smtp_server
 from web.administration.operations.models import WorkerSign
 from web.cli.init.administrator import FirstAdministrator, make_administrator
 from web.cli.init.cron import cron_file

@@ -16,9 +16,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.servers.clamd import clamd_at
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import LineMock
-from tests.support.servers.mail_clerk import scripted_smtp_server
+from tests.support.servers.scripted_smtp import scripted_smtp_server
 from web.cli.doctor import machine
 from web.core.config.settings import Settings
 

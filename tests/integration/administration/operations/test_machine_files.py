@@ -19,7 +19,7 @@ import pytest
 from tests.scale import programs
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.environment.programs import program
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from web.cli.init import cron
 from web.cli.init.choices import InstallationChoices, settings_text
 from web.cli.init.cron import cron_file, rotation_file

@@ -10,8 +10,8 @@ from typing import Any
 from engine import Ports, ProcessEngine
 from tests.integration.deadlines.due_dates.conftest import Clockwork, Office, areas_of
 from tests.support.clock import ManualClock
-from tests.support.engine.killed import work_until_killed
-from tests.support.speedups.turns import rounds
+from tests.support.engine.killed_workers import work_until_killed
+from tests.support.speedups.sampling import rounds
 from workflows.core.calendar import OFFICE_OPENS, moment_of
 from workflows.deadlines.due_dates import EscalationJob
 

@@ -8,9 +8,9 @@ import pytest
 
 from engine import Instance, Rehearsal
 from engine.validation import validate
-from tests.support.engine.correlated import ANSWERING, ASKING, KEY, ORDER, carrying, correlated, retrieval
+from tests.support.engine.correlation_diagrams import ANSWERING, ASKING, KEY, ORDER, carrying, correlated, retrieval
 from tests.support.engine.driver import Driver
-from tests.support.engine.foreign_files import chain
+from tests.support.engine.other_engine_diagrams import chain
 from tests.support.engine.soundness import check_invariants
 
 

@@ -10,7 +10,7 @@ from engine import Rehearsal
 from engine.bpmn.vocabulary import SAANPHAEN
 from engine.validation import validate
 from tests.integration.engine.deployment.test_other_tools import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process
-from tests.support.engine.foreign_files import chain
+from tests.support.engine.other_engine_diagrams import chain
 
 
 def rules(data: bytes, severity: str = "error") -> set[str]:

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from engine import DeploymentRejected, Rehearsal
-from tests.support.engine.foreign_files import chain, definitions
+from tests.support.engine.other_engine_diagrams import chain, definitions
 
 CAMUNDA = 'xmlns:camunda="http://camunda.org/schema/1.0/bpmn"'
 FLOWABLE = 'xmlns:flowable="http://flowable.org/bpmn"'

@@ -7,7 +7,7 @@ import os
 import random
 
 from tests.support.engine.bpmn import process
-from tests.support.engine.stuck import FORMS, strict_engine, stuck_in
+from tests.support.engine.stuck_paths import FORMS, strict_engine, stuck_in
 
 SEEDS = range(int(os.environ.get("STUCK_SEEDS", "40")))
 OUTCOMES = ("yes", "no", "later")

@@ -8,7 +8,7 @@ import pytest
 
 from engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
 from tests.support.engine.bpmn import process
-from tests.support.engine.stuck import FORMS, NO, YES, strict_engine, stuck_in, version
+from tests.support.engine.stuck_paths import FORMS, NO, YES, strict_engine, stuck_in, version
 
 AUTHOR, APPROVER = Actor("author"), Actor("approver")
 STUCK, SOUND = version("parallel"), version("exclusive")

@@ -22,7 +22,7 @@ from tests.integration.engine.versions import (
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import check_invariants
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 
 Seen = Mapping[str, list[tuple[object, ...]]]
 

@@ -10,8 +10,8 @@ from engine import EngineError, ProcessEngine, SystemClock
 from tests.soak.harness.oracle import examine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from tests.support.engine.killed import work_until_killed
-from tests.support.speedups.turns import rounds
+from tests.support.engine.killed_workers import work_until_killed
+from tests.support.speedups.sampling import rounds
 
 ROUNDS = rounds(3, 12)
 RUNS = rounds(30, 60)

@@ -25,7 +25,7 @@ from tests.support.budget.promises import (
 )
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import ROAD, WEIR, enter_opinions, round_transaction, uid_of
-from tests.support.participation.senders import public_page_text, rows, send_public_opinion
+from tests.support.participation.public_client import public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
 from web.participation.opinions import effect_texts

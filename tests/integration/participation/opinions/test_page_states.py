@@ -16,7 +16,7 @@ from tests.support.budget.promises import (
 )
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
-from tests.support.participation.senders import PAGES, public_page_text, rows, send_public_opinion
+from tests.support.participation.public_client import PAGES, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from workflows.core.personal_data.masking import NO_NUMBER
 from workflows.participation.opinions.answers.report import answer_rows

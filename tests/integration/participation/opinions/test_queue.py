@@ -1,7 +1,7 @@
 """The register is one queue: saving an item opens the next, without JavaScript."""
 
 from tests.integration.participation.opinions.test_report import to_amending, write
-from tests.support.pages.by_forms import text_at_xpath
+from tests.support.pages.form_users import text_at_xpath
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import CHAPTER, enter_opinions, group_opinions, stored_opinion_values, uid_of
 from tests.support.plans.drafting import LAMPANG

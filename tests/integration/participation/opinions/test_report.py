@@ -24,7 +24,7 @@ from tests.support.participation.opinions import (
     round_transaction,
     uid_of,
 )
-from tests.support.participation.senders import post, public_page_text, rows, send_public_opinion
+from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import chapter, content_of
 from workflows.participation.opinions.answers import report

@@ -11,8 +11,8 @@ from tests.support.budget.project_changes import ChangeOffice
 from tests.support.plans.paper_records import ADOPTED, AGENCY, ROLES, LoneOffice
 from tests.support.plans.writing import chapter
 from tests.support.processes.diagram_edits import DiagramEdit, edits_of, is_accepted
-from tests.support.speedups.made_once import fill_once
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.database_cache import fill_once
+from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
 from workflows.budget.ledger.models import YearProject
 from workflows.core.process_ids import ORDER, SHIPPED

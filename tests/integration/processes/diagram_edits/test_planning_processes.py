@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
-from tests.support.speedups.turns import sample_cases
+from tests.support.speedups.sampling import sample_cases
 from workflows.core.process_ids import ORDER
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.lifecycle import committee_of, signer_of

@@ -9,7 +9,7 @@ from engine.bpmn.model import Element, Expression, Mapping_
 from engine.bpmn.reader import read
 from engine.validation import Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
-from tests.support.engine.foreign_files import chain, definitions
+from tests.support.engine.other_engine_diagrams import chain, definitions
 
 ACTIVITI = 'xmlns:a="http://activiti.org/bpmn"'
 FLOWABLE = 'xmlns:f="http://flowable.org/bpmn" xmlns:design="http://flowable.org/design" design:palette="p"'

@@ -18,7 +18,7 @@ from engine.errors import InvalidVariables
 from engine.feel import FeelError, FeelSyntaxError, LimitReached, compile_expression, compile_unary_tests, environment
 from engine.feel.builtins import BUILTINS
 from engine.feel.limits import MAX_TEXT
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.feel.evaluation import BANGKOK, NOW, evaluate, over
 
 DEEP = [

@@ -15,7 +15,7 @@ from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
 from engine.migration.step_changes import VersionAnalysis, step_changes
 from tests.support.engine.bpmn import process
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import NOW
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model

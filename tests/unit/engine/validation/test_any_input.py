@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
-from tests.support.engine.mutants import RICH
+from tests.support.engine.diagram_mutations import RICH
 from tests.support.environment.reference_data import files_or_skip
 
 SHIPPED = Path(__file__).resolve().parents[4] / "workflows" / "processes" / "definitions"

@@ -24,8 +24,8 @@ from engine.bpmn.model import Unread
 from engine.bpmn.vocabulary import NODE_KINDS, PROCESS, SEQUENCE_FLOW, local, namespace
 from engine.validation import GateResult, validate
 from engine.validation.unknown_elements import violated_rule
-from tests.support.engine.mutants import mutant
-from tests.support.speedups.turns import rounds
+from tests.support.engine.diagram_mutations import mutant
+from tests.support.speedups.sampling import rounds
 
 RUNS = int(os.environ.get("FUZZ_RUNS", rounds(120, 1_000)))
 SEED = int(os.environ.get("FUZZ_SEED", "1"))

@@ -9,7 +9,7 @@ from engine.decisions import DECISION_RULES
 from engine.problems import Severity
 from engine.validation import GATE_RULES, Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
-from tests.support.processes.broken_rules import CASES, E, S, boundary, catch, ext, mid, settings, starting, timer
+from tests.support.processes.invalid_diagrams import CASES, E, S, boundary, catch, ext, mid, settings, starting, timer
 
 ELSEWHERE = {
     # whole bundles: test_gate.py

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.engine.bpmn import process
-from tests.support.engine.stuck import NO, YES, alternatives, choice, form, injected, strict_engine, stuck_in
+from tests.support.engine.stuck_paths import NO, YES, alternatives, choice, form, injected, strict_engine, stuck_in
 from tests.unit.engine.decisions.models import decision, dmn, table
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from engine import SigningKey
 from tests.support.command import Command
-from tests.support.servers.hosts import refusing_port
+from tests.support.servers.fake_dns import refusing_port
 from web.cli import cli
 from web.core.config.settings_file import VARIABLE
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.sampling import IN_FULL
 from web.benchmarks.application import opinions
 from web.benchmarks.catalogue import BENCHMARKS, SCENARIOS, load
 from web.benchmarks.run import BenchmarkRun

@@ -10,7 +10,7 @@ from lxml import html
 
 from engine import SYSTEM, Actor, DiagramSteps
 from tests.support.processes.customising import approve, days_of, drafts_of, in_force, plan, ship, with_renamed_task
-from tests.support.processes.with_law import FIRST, SECOND
+from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.web.cli.administration.test_init import Machine
 from tests.web.processes.editing.test_overtaken_drafts import send
 from workflows import install

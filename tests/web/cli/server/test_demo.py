@@ -21,8 +21,8 @@ from sqlalchemy import select
 
 from tests.support.engine.bpmn import process
 from tests.support.engine.host_program import run_host
-from tests.support.environment.packed import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
-from tests.support.speedups.turns import IN_FULL
+from tests.support.environment.distributions import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
+from tests.support.speedups.sampling import IN_FULL
 from tests.upgrades.build import PROMISES, RELEASES
 from web.core.config.settings_file import without_installation
 from workflows.install import open_engine

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
+from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import Product
 from workflows.plans.errors import ObservationRequired
 

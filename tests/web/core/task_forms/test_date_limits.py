@@ -18,7 +18,7 @@ from werkzeug.test import TestResponse
 import web
 from engine import compile_expression
 from tests.support.core.task_forms import DATE, NOON, TODAY, form, typed
-from tests.support.plans.bodies import ReviewStory, fields_of
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Office
 from web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form

@@ -12,7 +12,7 @@ from tests.support.product import Product
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.core.task_forms.test_entry_tables import KNOWN, evaluate, table
 from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
-from tests.web.plans.test_acts_that_others_feel import begin, filled
+from tests.web.plans.test_effect_confirmation import begin, filled
 from web.core.task_forms import TaskForm, parse_form
 from web.processes.tasks.page_sections.older_forms import schema_of
 from workflows.plans.models import Attendance

@@ -10,8 +10,8 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM
-from tests.support.organization.staffed import PLANNERS, StaffedInstallation, code_in, set_password
-from tests.support.servers.post_office import SmtpProcess
+from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
+from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 from workflows.core.calendar import day_of, moment_of
 from workflows.organization.positions.appointments import appoint, register_person

@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import event
 
 from engine import SYSTEM
-from tests.support.organization.staffed import StaffedInstallation, code_in, set_password
-from tests.support.servers.post_office import SmtpProcess
+from tests.support.organization.staffed_installation import StaffedInstallation, code_in, set_password
+from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 from web.organization.accounts.authentication.worker import PasswordRequests
 from web.organization.accounts.credentials.password_hashing import hash_password

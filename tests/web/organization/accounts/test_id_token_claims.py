@@ -6,7 +6,7 @@ import pytest
 
 from engine import SystemClock
 from tests.support.environment.captured_logs import capture_logs
-from tests.support.servers.provider import CLIENT
+from tests.support.servers.openid_provider import CLIENT
 from tests.web.organization.accounts import test_office_accounts
 from tests.web.organization.accounts.test_office_accounts import at_provider, come
 from web.organization.accounts.authentication.provider_client import _visitor

@@ -14,8 +14,8 @@ from joserfc.jwk import ECKey
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM
-from tests.support.organization.staffed import SITE, StaffedInstallation
-from tests.support.servers.provider import OpenIdProvider, open_provider
+from tests.support.organization.staffed_installation import SITE, StaffedInstallation
+from tests.support.servers.openid_provider import OpenIdProvider, open_provider
 from tests.support.web import PASSWORD, Browser
 from web.cli.doctor import providers as doctor
 from web.cli.doctor.findings import Status

@@ -14,13 +14,12 @@ from sqlalchemy import delete, select
 
 from engine import SYSTEM, Actor
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_page import found, search
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_acts_for_two import day, waiting
-from tests.web.organization.approvals.test_authority_for_two import (
+from tests.web.organization.approvals.test_account_change_approval import (
     AUDITOR,
     DEPUTY,
     GOVERNOR,
@@ -30,7 +29,8 @@ from tests.web.organization.approvals.test_authority_for_two import (
     name,
     order,
 )
-from tests.web.organization.approvals.test_ways_round import FIRST_DAY, HEAD, placed, term
+from tests.web.organization.approvals.test_approval_bypass import FIRST_DAY, HEAD, placed, term
+from tests.web.organization.approvals.test_two_person_approval import day, waiting
 from tests.web.plans.test_plan_pages import words
 from web.administration.audit import views
 from workflows.organization.models import ActingOrder, Person, RegisterCorrection

@@ -10,7 +10,7 @@ from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_acts_for_two import TODAY, day
+from tests.web.organization.approvals.test_two_person_approval import TODAY, day
 from tests.web.plans.test_plan_pages import words
 
 AGENCY = "agency@TH-52-PCD"

@@ -11,7 +11,7 @@ from flask import Flask
 
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
-from tests.support.speedups.made_once import fill_once
+from tests.support.speedups.database_cache import fill_once
 from tests.support.web import Browser
 from web import create_app
 from web.core.config.settings import Settings

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.support.organization.staffed import PLANNERS, StaffedInstallation
+from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation
 
 TODAY = {"v:start:day": "24", "v:start:month": "11", "v:start:year": "2569"}
 

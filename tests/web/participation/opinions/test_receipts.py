@@ -15,8 +15,8 @@ from sqlalchemy import update
 from tests.support.budget.promises import BEFORE, PROMISED, explain, promise, resolve, set_budget, submit
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
-from tests.support.participation.senders import PAGES, SAY, post, public_page_text, rows, send_public_opinion
-from tests.support.servers.post_office import running_smtp_server
+from tests.support.participation.public_client import PAGES, SAY, post, public_page_text, rows, send_public_opinion
+from tests.support.servers.smtp_process import running_smtp_server
 from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from web.public.worker import Teller

@@ -13,7 +13,7 @@ from sqlalchemy import event
 
 from engine import DatabaseUnavailable
 from tests.support.participation.opinions import CHAPTER, group_opinions, open_hearing, round_transaction, uid_of
-from tests.support.participation.senders import SAY, post, public_page_text, rows, send_public_opinion, ticket
+from tests.support.participation.public_client import SAY, post, public_page_text, rows, send_public_opinion, ticket
 from web.benchmarks import served
 from web.benchmarks.application.public import publish_sample_plans
 from web.benchmarks.application.public_sending import Site, measure_flood, measure_steady_traffic, solve_page_challenge

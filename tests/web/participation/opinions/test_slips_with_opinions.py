@@ -16,7 +16,7 @@ from tests.support.participation.opinions import (
     open_hearing,
     round_transaction,
 )
-from tests.support.participation.senders import post, public_page_text, rows, send_public_opinion
+from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.web.plans.test_plan_pages import PLANNER
 from workflows.core.personal_data.masking import PUBLIC

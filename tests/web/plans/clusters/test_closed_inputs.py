@@ -10,8 +10,8 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING, UNITS
-from tests.support.pages.by_forms import text_at_xpath
-from tests.support.plans.bodies import ReviewStory
+from tests.support.pages.form_users import text_at_xpath
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
 from workflows.core.form_values import as_day
 from workflows.plans import commands

@@ -6,7 +6,7 @@ import datetime as dt
 
 from lxml import html
 
-from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
+from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, desk, rows
 from tests.web.plans.cycles.test_opening import new_cycle

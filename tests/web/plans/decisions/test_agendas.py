@@ -10,10 +10,10 @@ from lxml import html
 
 from engine import Task
 from tests.acceptance.story import LETTER
-from tests.support.pages.by_forms import FormUsers, text_at_xpath
-from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
+from tests.support.pages.form_users import FormUsers, text_at_xpath
+from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC, Product
-from tests.web.plans.decisions.test_what_bodies_record import BOTH, agenda, screened, text_of
+from tests.web.plans.decisions.test_recording_decisions import BOTH, agenda, screened, text_of
 from web.processes.tasks.page_sections.history_and_diagram import VISIBLE_LINES
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole

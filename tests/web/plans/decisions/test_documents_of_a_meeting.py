@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans import bodies
-from tests.support.plans.bodies import ReviewStory, fields_of
+from tests.support.plans import reviewing_bodies
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add, refusal, words
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add, refusal, words
 
 SAME_SUBSTANCE = "ไม่ได้จัดการรับฟังความคิดเห็น เนื่องจากหน่วยงานแจ้งว่าการทบทวนครั้งนี้ไม่มีการแก้ไขสาระสำคัญ"
 
@@ -42,7 +42,7 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
         assert words(page, "//*[@data-list-row]").count(SAME_SUBSTANCE) == 2
         warned = words(page, "//*[@data-rival-books][not(ancestor::details[not(@open)])]")
         assert (warned.count("เล่มแผนมากกว่าหนึ่งไฟล์"), "แผน.pdf, แผนใหม่.pdf โปรดตรวจสอบ" in warned) == (1, True)
-        typed = bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}
+        typed = reviewing_bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}
         typed |= {f"v:outcomes:s{row}:comment": f"ความเห็นที่ {row}" for row in (0, 1)}
         unnumbered = story.post(task, "/complete", fields_of(page) | typed | {"v:meeting_no": "ครั้งที่สาม"})
         assert "ต้องเป็นเลขครั้งที่และปี พ.ศ." in refusal(unnumbered)

@@ -10,9 +10,9 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER
-from tests.support.plans.bodies import MEETING, ReviewStory, fields_of
+from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.web.plans.decisions.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
+from tests.web.plans.decisions.test_recording_decisions import bodies, correct, corrections, once_screened, text_of
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications

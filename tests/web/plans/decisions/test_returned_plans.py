@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lxml import html
 
-from tests.support.pages.by_forms import FormUsers, Page, text_at_xpath
+from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import Product
 from tests.web.plans.decisions.test_shown_editions import A_PDF, PLANNER, mark_of, to_the_draft, upload
 from workflows.plans import commands

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.product import Product
-from tests.support.speedups.driven_once import cached_scenario_step
+from tests.support.speedups.scenario_cache import cached_scenario_step
 from tests.support.web import Browser
 from workflows.plans.editions.lifecycle import get_document, get_edition, seal
 from workflows.plans.states import EditionState

@@ -15,7 +15,7 @@ from sqlalchemy import update
 from engine import SYSTEM, Actor, TaskState
 from tests.support.files.letters import letters_of_all
 from tests.support.product import Product
-from tests.support.speedups.driven_once import cached_scenario_step
+from tests.support.speedups.scenario_cache import cached_scenario_step
 from tests.web.plans.decisions.test_shown_editions import A_PDF, GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from tests.web.plans.test_data_and_invitation import at, words
 from web.core.text.formatting import bangkok_date, long_date

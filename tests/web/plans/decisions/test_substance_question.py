@@ -5,7 +5,7 @@ from lxml import html
 
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.web.plans.checks.test_findings import at, taken
-from tests.web.plans.test_acts_that_others_feel import filled
+from tests.web.plans.test_effect_confirmation import filled
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import PLANNER
 from tests.web.plans.writing.test_comparison import consulted_and_returned

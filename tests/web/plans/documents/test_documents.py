@@ -17,7 +17,7 @@ from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.product import Product
 from tests.unit.plans.documents.test_forms import FONT
 from tests.web.organization.approvals.conftest import SECOND
-from tests.web.organization.approvals.test_ways_round import approve
+from tests.web.organization.approvals.test_approval_bypass import approve
 from tests.web.plans.test_plan_files import files_of, send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION

@@ -12,7 +12,7 @@ from sqlalchemy import update
 
 from tests.acceptance.story import A_PDF
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.pages.by_forms import text_at_xpath
+from tests.support.pages.form_users import text_at_xpath
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest

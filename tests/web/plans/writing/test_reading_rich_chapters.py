@@ -9,7 +9,7 @@ from lxml import html
 
 from tests.support.files.images import illustrated, stored
 from tests.support.participation.opinions import publish_draft
-from tests.support.participation.senders import rows, send_public_opinion
+from tests.support.participation.public_client import rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_blocks
 from tests.support.plans.writing import DESK, WRITERS, content_of, form_in

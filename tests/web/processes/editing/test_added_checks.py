@@ -13,10 +13,10 @@ from lxml.html import fromstring
 from sqlalchemy import select
 
 from engine import DiagramSteps
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
 from workflows.notifications.models import Notification
 from workflows.organization.people_search import SHOWN
 from workflows.organization.roles import UnitKind

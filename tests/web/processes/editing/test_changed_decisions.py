@@ -5,11 +5,11 @@ from sqlalchemy import select
 
 from engine import DeploymentRejected, DiagramSteps
 from tests.acceptance.story import MEETING
-from tests.support.plans.bodies import ReviewStory
-from tests.support.processes.with_law import FIRST
+from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.processes.statutory_step import FIRST
 from tests.unit.processes.test_default_outcomes import UNLAWFUL, refused, with_outcome
 from tests.web.deadlines.test_deadline_impact import page_of
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add
 from tests.web.processes.editing.test_legal_review import ADMIN, FILE, PLAN
 from tests.web.processes.versions.test_removed_review import approved_by_committee
 from workflows.deadlines.due_dates.models import TaskDeadline

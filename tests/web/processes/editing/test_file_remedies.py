@@ -10,9 +10,9 @@ import pytest
 
 from engine import DeploymentRejected, with_layout
 from tests.support.engine.bpmn import Builder, process
-from tests.support.processes.broken_rules import CASES
-from tests.support.processes.healing import DECISION
-from tests.support.processes.with_law import FIRST, SECOND, files_of
+from tests.support.processes.invalid_diagrams import CASES
+from tests.support.processes.quick_fix_cases import DECISION
+from tests.support.processes.statutory_step import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
 from tests.web.processes.versions.test_two_person_deployment import revision

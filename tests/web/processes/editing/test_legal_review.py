@@ -9,11 +9,11 @@ from sqlalchemy import text
 from engine import SYSTEM, NotAuthorized, downgrade
 from tests.acceptance.story import MEETING
 from tests.support.organization.staff_lists import proposed, staff_line
-from tests.support.plans.bodies import ReviewStory
+from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.processes.changed_plans import ProductStory
 from tests.support.processes.customising import approve
-from tests.support.processes.with_law import FIRST, SECOND
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add, decided
+from tests.support.processes.statutory_step import FIRST, SECOND
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add, decided
 from workflows.organization.positions.appointments import appoint
 from workflows.organization.positions.substitute_rules import Substitutes, change_rule
 from workflows.organization.staff_import.applying import load_register_snapshot

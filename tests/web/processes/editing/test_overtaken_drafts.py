@@ -10,7 +10,7 @@ from lxml import html
 
 from engine import Actor, DiagramSteps, DraftState
 from tests.support.engine.bpmn import process
-from tests.support.processes.with_law import FIRST, SECOND, files_of
+from tests.support.processes.statutory_step import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
 from tests.web.processes.versions.test_two_person_deployment import revision

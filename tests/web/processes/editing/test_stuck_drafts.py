@@ -7,8 +7,8 @@ from contextlib import closing
 from lxml import html
 
 from engine import Actor, ProcessEngine
-from tests.support.engine.stuck import version
-from tests.support.processes.with_law import FIRST, SECOND
+from tests.support.engine.stuck_paths import version
+from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.support.web import GOVERNOR
 
 STUCK, SOUND = version("parallel", GOVERNOR), version("exclusive", GOVERNOR)

@@ -12,7 +12,7 @@ from flask_babel import force_locale
 from engine import feel
 from engine.validation import Known, validate
 from tests.support.engine.bpmn import process
-from tests.support.processes.broken_rules import CASES
+from tests.support.processes.invalid_diagrams import CASES
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
 from web.processes.text.findings import describe_problems

@@ -12,9 +12,17 @@ from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.administration.test_audit_page import search
 from tests.web.administration.test_audit_report import behind_the_back
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR
 from tests.web.plans.test_plan_pages import A_PDF, words
-from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, SECOND, _skip, _to_invitation, _token
+from tests.web.processes.repairs.test_skipped_signature_pages import (
+    BASIS,
+    BOTH,
+    FIRST,
+    SECOND,
+    _skip,
+    _to_invitation,
+    _token,
+)
 
 RETURNED = "“ส่งกลับแก้ไข” ต่อฉบับที่ 1"
 

@@ -6,9 +6,9 @@ import pytest
 from lxml import html
 
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR
 from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_left_out_pages import _to_invitation
+from tests.web.processes.repairs.test_skipped_signature_pages import _to_invitation
 from tests.web.processes.repairs.test_skips_in_messages import skip
 from workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
 from workflows.participation.opinions.answers.report import AnswerRow

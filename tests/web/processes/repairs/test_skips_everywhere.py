@@ -14,9 +14,17 @@ from tests.support.engine.bpmn import process
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.processes.repairs import WHY
 from tests.support.product import Product
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR
 from tests.web.plans.test_plan_pages import upload, words
-from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, _skip, _stage, _to_invitation, _token
+from tests.web.processes.repairs.test_skipped_signature_pages import (
+    BASIS,
+    BOTH,
+    FIRST,
+    _skip,
+    _stage,
+    _to_invitation,
+    _token,
+)
 from tests.web.processes.repairs.test_skips_in_messages import skip
 from web.core import composition
 from web.core.task_forms.process_variables import ValueKind

@@ -15,9 +15,9 @@ from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.processes.repairs import WHY
 from tests.support.product import Product
 from tests.web.administration.test_audit_report import report
-from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.organization.approvals.test_account_change_approval import AUDITOR
 from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
+from tests.web.processes.repairs.test_skipped_signature_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
 from web.notifications.messages.email_rendering import render_parcel
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel

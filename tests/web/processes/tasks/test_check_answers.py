@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from tests.support.plans.bodies import fields_of
+from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.plans.signatures import LAMPANG, returned_twice
 from tests.web.deadlines.test_holiday_pages import ADMIN, a_day, as_
-from tests.web.plans.decisions.test_what_is_signed import story
+from tests.web.plans.decisions.test_files_for_signing import story
 from web.core.http.models import StoredPage
 
 __all__ = ["story"]

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.support.plans.bodies import fields_of
+from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
 from web.processes.tasks.form_drafts.store import find_draft
 

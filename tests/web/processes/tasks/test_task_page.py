@@ -10,7 +10,7 @@ import pytest
 
 from engine import SYSTEM
 from tests.support.engine.bpmn import process
-from tests.support.plans.bodies import fields_of
+from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import DECIDE_FILE, GOVERNOR, LAMPHUN, PLANNERS, TITLES, Office
 
 GOOD = {"v:title": "แผนพัฒนาจังหวัดลำปาง", "v:budget": "๑,๒๕๐.50"}

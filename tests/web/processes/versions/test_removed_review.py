@@ -10,10 +10,10 @@ import pytest
 from engine import NotAuthorized
 from tests.acceptance.story import MEETING
 from tests.support.command import Command
-from tests.support.plans.bodies import ReviewStory
-from tests.support.processes.with_law import FIRST
+from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.processes.statutory_step import FIRST
 from tests.web.deadlines.test_deadline_impact import page_of, texts
-from tests.web.plans.decisions.test_what_is_signed import LAMPANG, add
+from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add
 from tests.web.processes.editing.test_legal_review import ADMIN, FILE, PLAN, REVIEW
 from workflows.processes.step_edits import NewStep, insert_step, remove_step
 

@@ -10,7 +10,6 @@ from collections import Counter, defaultdict
 from collections.abc import Mapping
 from typing import Any
 
-from tests.unit.engine.interpreter.random_models.awaiting import Awaited, begin_with, race
 from tests.unit.engine.interpreter.random_models.blocks import (
     Again,
     Block,
@@ -36,6 +35,7 @@ from tests.unit.engine.interpreter.random_models.blocks import (
     Together,
 )
 from tests.unit.engine.interpreter.random_models.choosing import Choosing
+from tests.unit.engine.interpreter.random_models.event_waits import Awaited, begin_with, race
 from tests.unit.engine.interpreter.random_models.reference_state import Activity, Frame, GoOn, Group, Scope, Wait
 from tests.unit.engine.interpreter.random_models.repetition import Repetition, Rerun
 

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from engine.interpreter.contract import ElementEntered, ElementLeft
 from tests.support.engine.bpmn import Builder, process
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
 
 Record = tuple[str, list[Any]]  # of a task: what undoes it; of a sub-process: what is inside

@@ -28,7 +28,7 @@ from engine.interpreter.contract import (
 from engine.interpreter.process import LoadedProcess
 from engine.interpreter.spiffworkflow import AT_A_JOIN, LIVE
 from engine.ports import BpmnError
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
 from tests.unit.engine.interpreter.random_models.random_events import CODES, EventModel
 

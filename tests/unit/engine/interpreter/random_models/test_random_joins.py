@@ -18,7 +18,7 @@ from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
 from engine.interpreter.spiffworkflow import AT_A_JOIN
 from tests.support.engine.bpmn import Builder, process
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
 
 _GO_ON = InclusiveJoin.go_on

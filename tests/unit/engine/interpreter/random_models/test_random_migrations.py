@@ -17,7 +17,7 @@ from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
 from tests.support.engine.bpmn import Builder
 from tests.support.engine.bpmn_outline import Node
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import NOW
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model

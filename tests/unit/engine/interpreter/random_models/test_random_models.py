@@ -9,9 +9,9 @@ from typing import Any
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
-from tests.unit.engine.interpreter.patient import Patient
+from tests.unit.engine.interpreter.failing_scripts import Patient
 from tests.unit.engine.interpreter.random_models.choosing import Choosing
 from tests.unit.engine.interpreter.random_models.drawing import Drawing, draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model

@@ -12,7 +12,7 @@ from engine.interpreter.contract import StepFailed
 from engine.interpreter.process import LoadedProcess, build
 from engine.repair.plan import RepairAct, RepairStep
 from engine.repair.process import Refused, RepairedProcess, RepairTimings
-from tests.support.speedups.turns import rounds
+from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model
 from tests.unit.engine.interpreter.random_models.stored_run import CONTEXT, Run, answer

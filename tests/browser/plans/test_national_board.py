@@ -1,0 +1,53 @@
+"""What the national desk sees in real Chromium: the board at the present step, and its own terms unbroken."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
+from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.product import Product
+
+pytestmark = pytest.mark.browser
+
+BROKEN = """([selector, term]) => {
+  const place = document.querySelector(selector);
+  const widths = [];
+  for (let width = 110; width < 330; width += 5) {
+    place.style.width = `${width}px`;
+    getSelection().collapse(place, 0);
+    if (!window.find(term)) return "not found";
+    const tops = [...getSelection().getRangeAt(0).getClientRects()].map((box) => Math.round(box.top));
+    if (new Set(tops).size > 1) widths.push(width);
+  }
+  getSelection().selectAllChildren(place);
+  return [widths, getSelection().toString()];
+}"""
+
+
+def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
+    product: Product, address: str, desk: Page, tmp_path: Path
+) -> None:
+    bodies = ReviewStory(product, tmp_path / "files")
+    cycle = bodies.open_cycle("TH-52")
+    bodies.to_review("TH-52")
+    screening = bodies.task("screen")
+    sign_in(desk, address, person=bodies.actor(screening).id)
+
+    desk.goto(f"{address}/cycles/{cycle}")
+    expect(desk.locator("[data-now]").last).to_be_in_viewport(ratio=0.95)
+    expect(desk.locator("[data-board-before]")).to_be_visible()
+    expect(desk.locator(".board-cluster .chip")).to_be_in_viewport(ratio=0.95)
+    assert_accessible(desk, "board-at-screening")
+
+    desk.goto(f"{address}/tasks/{screening.id}")
+    assert_accessible(desk, "screening")
+    desk.set_viewport_size({"width": 360, "height": 740})
+    assert_accessible(desk, "screening")
+    desk.goto(f"{address}/tasks/{screening.id}?detail=all")
+    assert flaws(desk) == []
+    widths, copied = desk.evaluate(BROKEN, [".timeline li div", "บูรณาการกลาง"])
+    assert (widths, copied.strip().split(" · ")[-1]) == ([], "ทีมบูรณาการกลาง")

@@ -1,0 +1,233 @@
+"""What takes two persons in one step is not done alone in another way, nor in several steps."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+
+from sqlalchemy import select
+
+from engine import SYSTEM
+from tests.support.organization.change_forms import differences
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.deadlines.test_holiday_pages import hours, seen
+from tests.web.organization.approvals.conftest import SECOND
+from tests.web.organization.approvals.test_two_person_approval import (
+    AGENCY,
+    ALONE,
+    PLANNER,
+    TODAY,
+    day,
+    day_off,
+    days_off,
+    held,
+    waiting,
+)
+from tests.web.plans.test_plan_pages import words
+from workflows.core.calendar import day_of, moment_of
+from workflows.core.calendar.queries import hours_of
+from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
+from workflows.organization.approvals.change_queries import find_changes
+from workflows.organization.models import ActingOrder, Person, PositionAppointment
+from workflows.organization.positions.appointments import appoint, register_person
+
+GOVERNOR, HEAD, INSIDE = "demo-th52-governor", "demo-th52-head", "province_committee@TH-52"
+FIRST_DAY, LAST_DAY, DAY = dt.date(2026, 3, 2), dt.date(2026, 6, 30), dt.timedelta(days=1)
+
+
+def placed(product: Product, position: str = AGENCY) -> tuple[str, int]:
+    """Return the page of somebody new who holds a position from the first day to the last, and that holding."""
+    start, end = (moment_of(one, dt.time()) for one in (FIRST_DAY, LAST_DAY + DAY))
+    with product.engine.unit_of_work() as uow:
+        person = register_person(uow.session, "นายวาระ สมมติ").id
+        holding = appoint(uow.session, person, position, start=start, end=end, actor=SYSTEM, now=uow.now)
+        return f"/people/{person}", holding.id
+
+
+def days(product: Product, holding: int) -> tuple[dt.date, dt.date]:
+    with product.engine.reading() as read:
+        row = read.session.get_one(PositionAppointment, holding)
+        return day_of(row.valid_from), day_of(row.valid_to - dt.timedelta(seconds=1))
+
+
+def asked_as(product: Product) -> list[str]:
+    with product.engine.reading() as read:
+        return [one.act for one in find_changes(read.session, waiting=True)]
+
+
+def approve(product: Product, second: Browser, act: str = "appoint") -> str:
+    """Approve the one act that waits; returns what the approver has read."""
+    assert asked_as(product) == [act]
+    (number,) = waiting(product)
+    read = words(re.sub(r"</?(ins|del)>", "", second.get(f"/approvals/{number}").text))
+    second.post(f"/approvals/{number}/approved")
+    return read
+
+
+def term(holding: int, first: dt.date, last: dt.date) -> dict[str, str]:
+    return {"act": "term", "which": str(holding), **day("start", first), **day("end", last)}
+
+
+def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two: Product, second: Browser) -> None:
+    governor, (page, holding), (own_page, own) = two.browser(GOVERNOR), placed(two), placed(two, INSIDE)
+
+    governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY + DAY))
+    governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY - DAY))
+    assert (days(two, own), waiting(two)) == ((FIRST_DAY - DAY, LAST_DAY - DAY), [])
+    governor.post(page, term(holding, FIRST_DAY + DAY, LAST_DAY - DAY))
+    assert days(two, holding) == (FIRST_DAY, LAST_DAY)
+    approve(two, second, "dismiss")
+    before = FIRST_DAY + DAY, LAST_DAY - DAY
+    for longer in ((FIRST_DAY, LAST_DAY - DAY), (FIRST_DAY, LAST_DAY)):
+        governor.post(page, term(holding, *longer))
+        assert days(two, holding) == before
+        approve(two, second)
+        assert days(two, holding) == (before := longer)
+
+    with two.engine.unit_of_work() as uow:
+        start = moment_of(LAST_DAY + DAY, dt.time())
+        next_one = appoint(uow.session, PLANNER, AGENCY, start=start, replaces=holding, actor=SYSTEM, now=uow.now).id
+    governor.post(f"/people/{PLANNER}", {"act": "term", "which": str(next_one), **day("start", LAST_DAY + 9 * DAY)})
+    assert days(two, holding) == before, "a successor who comes later would keep the other one there"
+    approve(two, second)
+    assert days(two, holding) == (FIRST_DAY, LAST_DAY + 8 * DAY)
+
+
+def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two: Product, second: Browser) -> None:
+    governor, (page, holding) = two.browser(GOVERNOR), placed(two)
+    why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1>")[1])
+    ways = [
+        (f"/positions/{AGENCY}", {"act": "end", "which": f"holding:{holding}"}, "go_on"),
+        (page, {"act": "leave", **day("end", TODAY + DAY)}, "return"),
+        (page, {"act": "move", "v:holding": str(holding), "v:position": INSIDE, **day("start", TODAY)}, "call_off"),
+    ]
+    for address, ends, back in ways:
+        assert governor.post(address, ends | why).status_code == 303
+        assert days(two, holding) == (FIRST_DAY, LAST_DAY), back
+        approve(two, second, "dismiss")
+        two.clock.advance(seconds=1)
+        governor.post(page, {"act": back, "which": str(held(two, page.split("/")[-1]).get(INSIDE, holding))})
+
+        assert days(two, holding)[1] <= TODAY + DAY, back
+        assert agency.split()[0] in approve(two, second), "whoever approves reads which position goes on"
+        assert days(two, holding) == (FIRST_DAY, LAST_DAY)
+
+    comes = {"v:person": page.split("/")[-1], "v:present": "leaves", **day("start", TODAY + DAY), **why}
+    governor.post("/offices/TH-52/people/new", comes | {"v:position": INSIDE})
+    governor.post(f"/positions/{INSIDE}/successor", comes)
+    governor.post(f"/offices/{AGENCY.partition('@')[2]}", {"act": "close", **why})
+    assert (asked_as(two), days(two, holding)) == (["dismiss"] * 3, (FIRST_DAY, LAST_DAY))
+
+
+def test_the_place_of_a_holder_outside_is_not_given_away_by_another_address(two: Product, second: Browser) -> None:
+    head, pages = two.browser(HEAD), [placed(two, position)[0] for position in (AGENCY, "province_strategy@TH-52")]
+
+    def addresses() -> list[str | None]:
+        with two.engine.reading() as read:
+            return [read.session.get_one(Person, page.split("/")[-1]).email for page in pages]
+
+    for number, page in enumerate(pages):
+        head.post(page, {"act": "correct", "v:name": "นางอื่น สมมติ", "v:email": f"other{number}@example.go.th"})
+
+    assert addresses() == [None, "other1@example.go.th"]
+    assert "นายวาระ สมมติ (สำนักงาน" in approve(two, second)
+    assert addresses() == ["other0@example.go.th", "other1@example.go.th"]
+
+
+def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, second: Browser) -> None:
+    head, renaming = two.browser(HEAD), {"act": "correct", "v:name": "นางอื่น สมมติ"}
+    below = head.post(placed(two, "province_strategy@TH-52")[0], renaming)
+    assert "แก้ไขชื่อแล้ว" in head.get(below.location).text
+    assert asked_as(two) == []
+
+    for position in (AGENCY, "deputy_governor@TH-52"):
+        page = placed(two, position)[0]
+        head.post(page, renaming)
+        assert "<h1>นายวาระ สมมติ</h1>" in head.get(page).text
+        assert ") → นางอื่น สมมติ" in approve(two, second)
+        assert "<h1>นางอื่น สมมติ</h1>" in head.get(page).text
+
+
+def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: Product, second: Browser) -> None:
+    person = placed(two, "province_strategy@TH-52")[0].split("/")[-1]
+    form = {"act": "order", "v:kind": "on_behalf", "v:number": "ลป 1/9", **day("dated", TODAY), **day("start", TODAY)}
+    form |= day("end", TODAY.replace(day=20))
+
+    def acting() -> set[str]:
+        with two.engine.reading() as read:
+            return set(read.session.scalars(select(ActingOrder.person_id).where(ActingOrder.position == AGENCY)))
+
+    two.browser(HEAD).post(f"/positions/{AGENCY}", {**form, "v:person": person})
+    two.browser(GOVERNOR).post(f"/positions/{AGENCY}", {**form, "v:person": PLANNER})
+
+    assert (acting(), asked_as(two)) == ({PLANNER}, ["acting_order"])
+    second.post(f"/approvals/{waiting(two)[0]}/approved")
+    assert acting() == {PLANNER, person}
+
+
+def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two: Product, second: Browser) -> None:
+    governor, head, terms = two.browser(GOVERNOR), two.browser(HEAD), [placed(two), placed(two, INSIDE)]
+    for position, (_page, holding) in zip((AGENCY, INSIDE), terms, strict=True):
+        governor.post(f"/positions/{position}", {"act": "end", "which": f"holding:{holding}", "v:reason": "ย้าย"})
+    approve(two, second, "dismiss")
+
+    def hints() -> list[int]:
+        pages = [governor.get(f"{page}?term={holding}") for page, holding in terms]
+        return [
+            one.text.count(ALONE) for one in (*pages, *(who.get(f"/positions/{AGENCY}") for who in (governor, head)))
+        ]
+
+    assert hints() == [0, 0, 0, 0]
+    with two.engine.unit_of_work() as uow:
+        for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == SECOND)):
+            holding.valid_to = uow.now
+    assert hints() == [3, 0, 2, 3], (
+        "days, end and leaving outside; nothing inside; appointing, ending; the head's order"
+    )
+    governor.post(terms[0][0], {"act": "go_on", "which": str(terms[0][1])})
+    assert days(two, terms[0][1]) == (FIRST_DAY, LAST_DAY)
+    with two.engine.reading() as read:
+        newest = find_changes(read.session, waiting=False)[0]
+    assert (newest.act, newest.asked_by, newest.was_alone) == ("appoint", GOVERNOR, True)
+
+
+def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, first: Browser, second: Browser) -> None:
+    day_off(first, "TH-52")
+    asked = day_off(first, "TH-51")
+
+    assert days_off(two) == {"TH-52"}
+    second.post(f"{asked}/approved")
+    assert days_off(two) == {"TH-51", "TH-52"}
+
+    for area in ("TH-52", "TH-52", "TH-51"):
+        typed = hours(two, area)
+        first.post(
+            "/holidays/hours", typed | {"act": "confirm", "seen": seen(first.post("/holidays/hours", typed).text)}
+        )
+    with two.engine.reading() as read:
+        assert {one.area for one in hours_of(read.session)} - {"TH"} == {"TH-52"}, "nor are working hours"
+    assert "08:00–15:30" in approve(two, second, "days_off")
+
+
+def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two: Product, first: Browser) -> None:
+    with two.engine.unit_of_work() as uow:
+        said = {"actor": SYSTEM, "reason": "เร่งรัด", "now": uow.now}
+        save_escalation_policy(
+            uow.session, "often", "ถี่", [EscalationLevel(days=1, tells=("owner",), every=1, times=3)], **said
+        )
+        assign_escalation_policy(uow.session, PolicyTarget(role="agency"), "often", **said)
+    once = {"v:rungs:row": "n0", "v:rungs:n0:days": "1", "v:rungs:n0:tells": "owner", "v:title": "ถี่"}
+
+    first.post("/ladders/often", {**once, "v:reason": "พอแล้ว"})
+    first.post("/ladders/uses", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"})
+
+    with two.engine.reading() as read:
+        ladder = read_escalation_policies(read.session).policy_for("provincial-plan", "return_data", "agency")
+    assert [step.days for step in ladder.steps] == [1, 2, 3]
+    hidden, fewer = (differences(first.get(f"/approvals/{number}").text) for number in waiting(two))
+    ((_day, repeated, single),) = fewer
+    assert ("3 ครั้ง" in repeated, "ครั้ง" in single) == (True, False)
+    assert repeated in [before for _item, before, _after in hidden]

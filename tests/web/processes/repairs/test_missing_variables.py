@@ -1,0 +1,204 @@
+"""A value that a run lacks strands nobody in silence: the check, the migration and “Stuck” name it, a repair gives it."""
+
+from __future__ import annotations
+
+import json
+import re
+from decimal import Decimal
+from typing import Any
+
+import pytest
+
+from engine.validation import validate
+from tests.support.engine.bpmn import Builder, process
+from tests.support.processes.migration_pages import confirmation
+from tests.support.processes.repairs import WHY, hidden_preview_fields, preview_and_repair, require_two_person_approval
+from tests.support.processes.statutory_step import SECOND
+from tests.support.processes.unassigned import as_earlier_releases
+from tests.support.product import Product, disable_two_person_rule
+from tests.support.web import Browser
+from web.core.task_forms import TaskForm, parse_form
+from web.processes.text.expressions.result_roles import assignee_for_role
+from workflows import install
+from workflows.organization.custom_cases import NewCase, offices_for, start_case
+
+ADMIN, OFFICE = "system_admin@TH", "หน่วยงานเจ้าของเรื่อง"
+DAYS = {"type": "number", "key": "days", "label": "จำนวนวันเดินทาง"}
+TABLE = b"""<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="ds" name="d" namespace="d">
+<decision id="long" name="long"><decisionTable id="t" hitPolicy="FIRST">
+<input id="i"><inputExpression id="ie" typeRef="number"><text>days</text></inputExpression></input><output id="o" name="o"/>
+<rule id="r"><inputEntry id="a"><text>&gt; 5</text></inputEntry><outputEntry id="b"><text>true</text></outputEntry></rule>
+</decisionTable></decision></definitions>"""
+
+
+def _forms(field: dict[str, Any] = DAYS) -> dict[str, bytes]:
+    asked = {"ask": [field], "plain": []}
+    return {f"{name}.form": json.dumps({"id": name, "components": some}).encode() for name, some in asked.items()}
+
+
+def _asking(key: str) -> Builder:
+    return (
+        process(key).start().user_task("ask", name="ยื่นคำขอ", groups=assignee_for_role("province_strategy"), form="ask")
+    )
+
+
+def _forking(condition: str) -> dict[str, bytes]:
+    built = _asking("fork").exclusive("long").flow_if(condition).end("yes")
+    return built.at("long").otherwise().end("no").file()
+
+
+@pytest.fixture(scope="module")
+def product(shared_product: Product) -> Product:
+    return shared_product
+
+
+@pytest.fixture(scope="module")
+def admin(product: Product) -> Browser:
+    return product.browser(product.holder(ADMIN).actor.id, ADMIN)
+
+
+def _start(product: Product, key: str) -> str:
+    with product.engine.unit_of_work() as uow:
+        return start_case(uow, NewCase(key, "ไปราชการ", "TH-52")).id
+
+
+@pytest.mark.parametrize("for_two", [False, True])
+def test_a_task_without_an_office_is_foreseen_told_and_mended(
+    product: Product, admin: Browser, *, for_two: bool
+) -> None:
+    engine, key = product.engine, f"travel{for_two:d}"
+    engine.deploy(_asking(key).end().file() | _forms())
+    run = _start(product, key)
+    paying = _asking(key).user_task("pay", name=f"ตรวจงบ {key}", groups=assignee_for_role("agency"), form="plain")
+    engine.deploy(paying.end().file() | _forms())
+    with engine.reading() as read:
+        old, new = read.instances.get(run).definition_id, read.deployments.latest(key).id
+        office = (offices_for(read.session, read.deployments.process(new), [ADMIN], "TH-52") or [])[0].code
+
+    (lacks,) = re.findall("data-lacks.*", admin.get(f"/processes/{old}/migrate").text)
+    assert f"“ตรวจงบ {key}” ต้องใช้ข้อมูล “{OFFICE}”" in lacks
+    admin.post(f"/processes/{old}/migrate", {"run": run, "reason": WHY})
+    engine.run_due()
+    with as_earlier_releases():
+        engine.complete(engine.tasks(instance_id=run)[0].id, {})
+    engine.run_due()
+
+    stuck, remedy = admin.get("/operations").text, f"/processes/runs/{run}/repair?value=starting_office"
+    assert "ไม่มีสิ่งใดติดขัด" not in stuck
+    assert remedy in stuck
+    assert f"“ตรวจงบ {key}” ไม่ถึงผู้ใด" in admin.get("/notifications").text
+    assert f'value="{office}"' in admin.get(remedy).text
+
+    with engine.unit_of_work() as uow:
+        disable_two_person_rule(uow)
+    if for_two:
+        require_two_person_approval(admin, "set_variables")
+    office_: Any = product
+    done = preview_and_repair(
+        admin, office_, run, "set", entry="starting_office", **{"v:new%3Astarting_office": office}
+    )
+    if for_two:
+        second = product.browser(SECOND, ADMIN)
+        waiting = second.get("/approvals").text
+        assert (f'href="{done.location}"' in waiting, "ไม่มีคำขอที่รออนุมัติ" in waiting) == (True, False)
+        second.post(f"{done.location}/approved", hidden_preview_fields(second.get(done.location).text))
+
+    assert [task.candidate_groups for task in engine.tasks(instance_id=run)] == [(f"agency@{office}",)]
+    assert remedy not in admin.get("/operations").text
+
+
+@pytest.mark.parametrize(
+    ("condition", "field", "found"),
+    [
+        ("= days > 5", DAYS, True),
+        ('= days > 5 and unit = "TH-52"', DAYS, True),
+        ("= days > 5", DAYS | {"validate": {"required": True}}, False),
+        ("= days != null and days > 5", DAYS, False),
+        ('= days = "many"', DAYS | {"type": "textfield"}, False),
+        ('= contains(days, "many")', DAYS | {"type": "textfield"}, True),
+        ("", DAYS, True),
+    ],
+)
+def test_a_compared_answer_that_may_be_blank_is_found(condition: str, field: dict[str, Any], *, found: bool) -> None:
+    deciding = _asking("fork").decide("long", "long", result="r").end().file() | {"long.dmn": TABLE}
+    problems = validate(
+        (_forking(condition) if condition else deciding) | _forms(field), rules=install.rules()
+    ).problems
+
+    told = [(one.element_id, one.facts["name"], one.facts["other"]) for one in problems if "blank" in one.rule]
+    assert told == [("ask", DAYS["label"], "long")] * found
+
+
+def test_the_incident_of_a_blank_names_its_question(product: Product, admin: Browser) -> None:
+    product.engine.deploy(_forking("= days > 5") | _forms())
+    product.engine.complete(product.engine.tasks(instance_id=_start(product, "fork"))[0].id, {"days": None})
+
+    assert "ข้อมูลที่เว้นว่างไว้: “จำนวนวันเดินทาง (ยื่นคำขอ)”" in admin.get("/operations").text
+
+
+@pytest.mark.parametrize(("typed", "days"), [("๗ วัน", Decimal(7)), ("7 เดือน", None), ("7วัน3", None)])
+def test_a_number_may_have_the_unit_that_its_label_says(product: Product, typed: str, days: Decimal | None) -> None:
+    form = TaskForm(parse_form(_forms()["ask.form"]), evaluate=product.engine.evaluate, today=product.day())
+
+    bound = form.submit({}, {"v:days": [typed]})
+
+    assert (bound.values.get("days"), bool(bound.errors)) == (days, days is None)
+
+
+def test_a_migration_leaves_no_open_task_to_nobody(product: Product, admin: Browser) -> None:
+    def deploy(role: str) -> int:
+        built = (
+            process("moved").start().user_task("sign", name="ลงนามคำสั่ง", groups=assignee_for_role(role), form="plain")
+        )
+        product.engine.deploy(built.end().file() | _forms())
+        with product.engine.reading() as read:
+            return read.deployments.latest("moved").id
+
+    old, run = deploy("governor"), _start(product, "moved")
+    product.engine.run_due()
+    deploy("agency")
+
+    admin.post(f"/processes/{old}/migrate", {"run": run, "reason": WHY})
+    product.engine.run_due()
+
+    (task,) = product.engine.tasks(instance_id=run)
+    assert (task.definition_id, task.candidate_groups) == (old, ("governor@TH-52",))
+
+
+def test_a_missing_office_creates_an_incident_whose_page_offers_the_offices(product: Product, admin: Browser) -> None:
+    built = (
+        process("officeless").start().user_task("pay", name="ตรวจงบ", groups=assignee_for_role("agency"), form="plain")
+    )
+    product.engine.deploy(built.end().file() | _forms())
+    run = product.engine.start("officeless", {"unit": "TH-52"}).id
+
+    (incident,) = (one for one in product.engine.incidents() if one.instance_id == run)
+    (address,) = set(re.findall(rf'href="(/operations[^"]*/{incident.id})"', admin.get("/operations").text))
+    assert 'value="TH-52-AGRI"' in admin.get(address).text
+
+    product.engine.set_variables(run, {"starting_office": "TH-52-AGRI"})
+    assert [task.candidate_groups for task in product.engine.tasks(instance_id=run)] == [("agency@TH-52-AGRI",)]
+
+
+@pytest.mark.parametrize(("field", "version"), [("title", 1), ("days", 2)])
+def test_a_case_that_leaves_a_form_after_the_preview_is_migrated_only_with_the_needed_value(
+    product: Product, admin: Browser, field: str, version: int
+) -> None:
+    engine, key = product.engine, f"late-{field}"
+
+    def checked() -> Builder:
+        return _asking(key).user_task("check", groups=assignee_for_role("province_strategy"), form="plain")
+
+    engine.deploy(checked().end("no").file() | _forms(DAYS | {"key": field}))
+    run = _start(product, key)
+    forked = checked().exclusive("long").flow_if("= days > 5").end("yes").at("long").otherwise().end("no")
+    engine.deploy(forked.file() | _forms())
+    address = f"/processes/{engine.instance(run).definition_id}/migrate"
+    fields = confirmation(admin.get(address).text)
+
+    engine.complete(engine.tasks(instance_id=run)[0].id, {field: 3})
+    result = admin.post(address, fields).location
+    engine.run_due()
+
+    assert engine.instance(run).version == version
+    assert ("ผ่านขั้นตอน “ยื่นคำขอ” ไปแล้ว" in admin.get(result).text) == (version == 1)
