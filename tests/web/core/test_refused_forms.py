@@ -190,7 +190,7 @@ def test_a_form_that_is_too_large_to_be_read_comes_back_with_what_fits(
     task, browser = office.taken(), office.browser("somchai")
     page, action, much = f"/tasks/{task.id}", f"/tasks/{task.id}/complete", {"v:title": "x" * 3_000_000}
     browser.post(f"{page}/draft", {"v:title": "ร่างที่บันทึกไว้"})
-    for limit in ("LONG_FORM", "ORDINARY"):
+    for limit in ("MAX_TASK_FORM_BYTES", "MAX_ORDINARY_BYTES"):
         monkeypatch.setattr(request_limits, limit, 2_000)
 
     for ours in ({"Referer": f"http://localhost{page}"}, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}):

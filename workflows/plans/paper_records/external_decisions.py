@@ -161,7 +161,9 @@ def outcomes_of(session: Session, document: Document, body: DecisionBody) -> Map
     if body != session.get_one(Cycle, document.cycle_id).ending_body:
         return labels
     # The body that may end a plan rejects it, instead of passing it on with its disagreement.
-    other_labels = {outcome: label for outcome, label in labels.items() if outcome != DecisionOutcome.DISAGREE}
+    other_labels: dict[Outcome, str] = {
+        outcome: label for outcome, label in labels.items() if outcome != DecisionOutcome.DISAGREE
+    }
     return {**other_labels, DecisionOutcome.REJECT: "ไม่เห็นชอบ"}
 
 

@@ -102,7 +102,7 @@ def test_where_cron_is_missing_the_beginning_ends_with_the_command_that_brings_i
     """Containers have /etc/cron.d, but no cron."""
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(cron, "LOGROTATE_FILE", tmp_path / "none" / "saanphaen")
-    for name in ("CRON", "CRON_ITSELF", "SYSTEMD_RUNS"):
+    for name in ("CRON", "CRON_INIT_SCRIPT", "SYSTEMD_RUNTIME_DIR"):
         monkeypatch.setattr(service_files, name, tmp_path / name)
     monkeypatch.setattr(service_files, "UNITS", tmp_path / "none")
 
@@ -112,7 +112,7 @@ def test_where_cron_is_missing_the_beginning_ends_with_the_command_that_brings_i
         )
 
     assert ends() == "apt-get install --yes cron logrotate && service cron start"
-    (tmp_path / "CRON_ITSELF").touch()
+    (tmp_path / "CRON_INIT_SCRIPT").touch()
     assert ends() == "service cron start"
 
 

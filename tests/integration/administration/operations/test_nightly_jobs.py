@@ -28,7 +28,7 @@ from workflows.core.calendar.local_time import BANGKOK
 @pytest.fixture
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A folder in which everything stands that starts services."""
-    for name in ("CRON", "CRON_ITSELF", "SYSTEMD_RUNS", "UNITS"):
+    for name in ("CRON", "CRON_INIT_SCRIPT", "SYSTEMD_RUNTIME_DIR", "UNITS"):
         monkeypatch.setattr(service_files, name, tmp_path / name)
     monkeypatch.setattr(service_files, "CRON_PROCESSES", frozenset({"cron-of-a-test"}))
     return tmp_path
@@ -51,7 +51,7 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
     )  # fmt: skip
     jobs = machine / "CRON"
     jobs.write_text(cron_file(MACHINE))
-    (machine / "CRON_ITSELF").touch()
+    (machine / "CRON_INIT_SCRIPT").touch()
     status, told = look(machine)
     assert status == "warning"
     assert told.startswith("cron is not running")
@@ -72,7 +72,7 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
 
 def test_systemd_is_asked_for_its_timers(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """`systemctl show` as its manual has it: one property a line, times in the zone of TZ, status 0 for any name."""
-    (machine / "SYSTEMD_RUNS").mkdir()
+    (machine / "SYSTEMD_RUNTIME_DIR").mkdir()
     (machine / "UNITS").mkdir()
     (machine / "UNITS" / "saanphaen-backup.timer").touch()
     night = (SystemClock().now() + dt.timedelta(hours=3)).replace(microsecond=0)
@@ -124,7 +124,7 @@ def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
 
 def test_the_timers_of_another_installation_do_not_count(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(nightly_timer, "_run_program", lambda *_words: "ActiveState=active")
-    (machine / "SYSTEMD_RUNS").mkdir()
+    (machine / "SYSTEMD_RUNTIME_DIR").mkdir()
     file, now = machine / "environment", SystemClock().now()
     list(write_units(machine / "UNITS", Service(account="plans", settings=file, folders=[], backups=machine)))
 

@@ -77,7 +77,7 @@ def _describe_signers(read: Reading, signers: list[str], positions: Collection[s
     titles = directory().group_titles(read.session, set(superiors))
     if not superiors:
         return str(message)
-    return f"{message} " + _("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors))
+    return f"{message} " + str(_("Superiors: %(names)s", names=", ".join(titles[superior] for superior in superiors)))
 
 
 def _join_names(read: Reading, people: list[str]) -> str:
