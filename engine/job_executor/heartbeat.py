@@ -16,7 +16,7 @@ from engine.logs import EventLog
 from engine.store.forks import ForkListener, register_fork_listener
 
 log = EventLog(__name__)
-# Waking the worker during a poll is normal, and `_poll_once` handles it, but APScheduler would warn about a skipped run.
+# Waking the worker during a poll is normal, and `_poll_once` handles it, but APScheduler would warn of a skipped run.
 _scheduler_log = logging.getLogger("apscheduler.scheduler.heartbeat")
 _scheduler_log.addFilter(lambda record: "maximum number of running instances" not in record.getMessage())
 

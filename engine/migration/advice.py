@@ -45,7 +45,9 @@ ADVICE: Final[Mapping[str, str]] = {
     "date_was_set": "Somebody has set or paused this due date; choose `keep`.",
     "other_plan": f"The promise comes from the preview of another plan; {_PREVIEW_AGAIN}",
     "misses_step": f"The instance has advanced since the preview and could miss this step; {_PREVIEW_AGAIN}",
-    "misses_variable": f"The instance has left this step without a variable that the new version needs; {_PREVIEW_AGAIN}",
+    "misses_variable": (
+        f"The instance has left this step without a variable that the new version needs; {_PREVIEW_AGAIN}"
+    ),
     "gains_step": f"The instance would do or repeat this step, which the preview did not say; {_PREVIEW_AGAIN}",
     "cancels_step": f"The instance has reached this removed step, which would be cancelled; {_PREVIEW_AGAIN}",
     "becomes_overdue": f"The new due time has passed, which the preview did not say; {_PREVIEW_AGAIN}",

@@ -38,7 +38,10 @@ class AuditResult:
     def lines(self) -> list[str]:
         """Return the lines of the report."""
         report = [
-            f"{self.lock}: {self.looked_up} of {self.parts} parts looked up, {len(self.vulnerabilities)} known weaknesses."
+            (
+                f"{self.lock}: {self.looked_up} of {self.parts} parts looked up,"
+                f" {len(self.vulnerabilities)} known weaknesses."
+            )
         ]
         report += [f"  {line}" for line in self.vulnerabilities]
         if self.looked_up < self.parts:
@@ -155,7 +158,9 @@ def main(arguments: Sequence[str]) -> int:
 
 _SUMMARIES: Final = {
     CLEAN: "Every part was looked up; no weakness is known.",
-    VULNERABLE: "Known weaknesses were found: raise the versions named above in pyproject.toml or package.json, and lock.",
+    VULNERABLE: (
+        "Known weaknesses were found: raise the versions named above in pyproject.toml or package.json, and lock."
+    ),
     INCOMPLETE: "NOT PROVEN: some parts could not be looked up. Run it again where the data can be reached.",
 }
 

@@ -18,8 +18,8 @@ class MessageKind(StrEnum):
     candidate group), `assignee` (a person ID, or null) and `late_seconds` (the delay of the notification itself).
 
     `new_task` has `task_id`, `name`, `process_id`, `element_id`, `business_key`, `unit`, `due` (or null), `as`, `group`
-    and `assignee`. It adds `how` the task reached the recipient (`NewTaskCause`), `by` (who caused it: a person ID, or null)
-    and `reason` (empty if none was given).
+    and `assignee`. It adds `how` the task reached the recipient (`NewTaskCause`), `by` (who caused it: a person ID, or
+    null) and `reason` (empty if none was given).
 
     `due_moved` is about one or more tasks. It has the facts of the task that is due first, without the escalation
     facts. It adds `old_due` (the previous due date), `count` (the number of tasks) and `reason`.
@@ -69,15 +69,16 @@ class MessageKind(StrEnum):
     `line_quota` instead.
 
     `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
-    adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed automatically).
+    adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed
+    automatically).
 
     `acted_for` has `name` (the order's number), `group` (the position), `person` (the substitute), `by` (who recorded
     it), `how` (the kind of order, missing in older messages), `from` and `until` (timestamps, null for no end) and
     `own` (the recipient is the substitute). `away` names the absent person in a message to their office that the
     substitute is leaving. `ended` is set if someone ended the order early.
 
-    `way_in` has `what` (a `AccountChangeKind`), `by` (a person ID, empty for the operator) and `approved_by` (equal to `by` if one
-    person acted alone).
+    `way_in` has `what` (a `AccountChangeKind`), `by` (a person ID, empty for the operator) and `approved_by` (equal to
+    `by` if one person acted alone).
 
     Account messages have `account` (the sign-in name), `until` (when the link expires), `to` (the email address) and
     `by` (the person who sent it, or empty).

@@ -130,8 +130,8 @@ def get_unit(session: Session, code: str) -> Unit:
 def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNames]:
     """Return the names of units by code. Unknown codes are omitted.
 
-    Every page needs these names and they rarely change. A process therefore reads each only once, until `sync_name_cache`
-    learns of a renaming.
+    Every page needs these names and they rarely change. A process therefore reads each only once, until
+    `sync_name_cache` learns of a renaming.
     """
     session_names: dict[str, UnitNames | None] = session.info.setdefault(_SESSION_NAMES_KEY, {})
     missing = set(codes) - session_names.keys()

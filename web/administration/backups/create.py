@@ -56,8 +56,8 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progres
         dump = store.dump(Path(name), report_progress)
         if not any(dump.counts.get(table) for table in _USER_DATA_TABLES):
             raise BackupRefused(
-                f"Expected an installation, but the database {describe_database(database_url)} is empty: nobody has an account and"
-                " nothing was ever begun. Is it the right one?"
+                f"Expected an installation, but the database {describe_database(database_url)} is empty:"
+                " nobody has an account and nothing was ever begun. Is it the right one?"
             )
         # Files are listed after the dump. A file is stored before the row that refers to it, so none can be missed.
         uploaded = list(_find_uploads(data_dir / "files"))

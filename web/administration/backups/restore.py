@@ -63,11 +63,13 @@ def restore_backup(
         with store.target() as target:
             if not target.is_empty and not force:
                 raise TargetNotEmpty(
-                    f"Expected an empty database, but {describe_database(database_url)} holds data; `--force` replaces them."
+                    f"Expected an empty database, but {describe_database(database_url)}"
+                    " holds data; `--force` replaces them."
                 )
             if not target.is_empty and not target.is_ours:
                 raise BackupRefused(
-                    f"Expected an empty database or one of Saanphaen, but {describe_database(database_url)} holds other tables."
+                    f"Expected an empty database or one of Saanphaen, but {describe_database(database_url)}"
+                    " holds other tables."
                 )
             staging_dir = _staging_directory(database_url, data_dir)
             with (

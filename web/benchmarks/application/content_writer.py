@@ -21,8 +21,8 @@ from workflows.plans.content.objects.codec import dumps, plain
 class ContentEditor:
     """A simulated user of the content pages.
 
-    A method that returns an `TimedAction` has already opened the page and prepared the input. The returned function sends the
-    request that the user waits for, so that only this request is timed.
+    A method that returns an `TimedAction` has already opened the page and prepared the input. The returned function
+    sends the request that the user waits for, so that only this request is timed.
     """
 
     def __init__(self, browser: Browser) -> None:

@@ -40,7 +40,10 @@ def generate_opinions(count: int, projects: int, at: dt.datetime) -> list[NewOpi
         project = rng.randrange(projects)
         opinions.append(
             NewOpinion(
-                text=f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.random_project_name(rng)} และ{plans.random_project_name(rng)}",
+                text=(
+                    f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.random_project_name(rng)}"
+                    f" และ{plans.random_project_name(rng)}"
+                ),
                 about=None if theme else plans.uid(Kind.PROJECT, project),
                 on_what="" if theme else f"โครงการที่ {project + 1}",
                 way=rng.choice(submission_methods),

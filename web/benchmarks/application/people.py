@@ -116,7 +116,10 @@ def _insert_people(connection: Connection, count: int, now: dt.datetime) -> None
     people = [
         {
             "id": person_id,
-            "name": f"นาย{_FIRST_NAMES[index % len(_FIRST_NAMES)]} {_LAST_NAMES[index // 7 % len(_LAST_NAMES)]} (สมมติ {index})",
+            "name": (
+                f"นาย{_FIRST_NAMES[index % len(_FIRST_NAMES)]} {_LAST_NAMES[index // 7 % len(_LAST_NAMES)]}"
+                f" (สมมติ {index})"
+            ),
             "email": f"{person_id}@example.go.th",
         }
         for index, person_id in enumerate(ids)

@@ -1,8 +1,8 @@
 """The baseline for HTTP requests: a bare Flask application that completes tasks in plain SQL.
 
 Like the product, each request loads the session and its user, checks the CSRF token and validates two fields. One
-transaction then stores an idempotency key, checks the user's position, writes the rows of `ApprovalBaseline` and deletes
-the draft. Finally the view reads the following steps for its message, and redirects to the user's next task.
+transaction then stores an idempotency key, checks the user's position, writes the rows of `ApprovalBaseline` and
+deletes the draft. Finally the view reads the following steps for its message, and redirects to the user's next task.
 `web.benchmarks.baselines.server` serves the application.
 """
 

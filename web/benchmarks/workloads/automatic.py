@@ -1,6 +1,7 @@
 """Generates fully automatic diagrams: sequences, a fork, a multi-instance task and nested calls.
 
-`ENGINE_DIALECT` writes script tasks in the engine's syntax and `SPIFFWORKFLOW_DIALECT` in SpiffWorkflow's. The files are otherwise identical.
+`ENGINE_DIALECT` writes script tasks in the engine's syntax and `SPIFFWORKFLOW_DIALECT` in SpiffWorkflow's. The files
+are otherwise identical.
 """
 
 from __future__ import annotations

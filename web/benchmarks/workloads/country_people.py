@@ -58,7 +58,10 @@ def populate(connection: Connection, now: dt.datetime) -> Mapping[str, list[str]
     for number, position in enumerate(_positions()):
         person = f"p{number:04}"
         holders.setdefault(position, []).append(person)
-        name = f"{_FIRST_NAMES[number % len(_FIRST_NAMES)]} {_LAST_NAMES[number // len(_FIRST_NAMES) % len(_LAST_NAMES)]} ({number}, สมมติ)"
+        name = (
+            f"{_FIRST_NAMES[number % len(_FIRST_NAMES)]} {_LAST_NAMES[number // len(_FIRST_NAMES) % len(_LAST_NAMES)]}"
+            f" ({number}, สมมติ)"
+        )
         people.append({"id": person, "name": name})
         appointments.append(
             {

@@ -47,8 +47,8 @@ def open_or_initialise(url: str) -> Iterator[ProcessEngine]:
     try:
         if is_demo(engine):
             raise InstallationRefused(
-                f"Expected a database for real work, but the demo made {describe_database(url)}: name another one, which may not"
-                " be there yet."
+                f"Expected a database for real work, but the demo made {describe_database(url)}:"
+                " name another one, which may not be there yet."
             )
         yield engine
     finally:

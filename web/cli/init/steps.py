@@ -218,12 +218,14 @@ def _add_database_password(
                 raise
             if not interview.asks and "no password supplied" not in str(error.orig):
                 raise InstallationRefused(
-                    f"Expected the server to accept the name and password for {describe_database(choices.database_url)}, but it has"
+                    "Expected the server to accept the name and password for"
+                    f" {describe_database(choices.database_url)}, but it has"
                     " rejected them: correct them in SAANPHAEN_DATABASE_URL, or leave --yes out to be asked."
                 ) from error
             if not interview.asks:
                 raise InstallationRefused(
-                    f"Expected the password of {describe_database(choices.database_url)}: leave --yes out to be asked for it, or"
+                    f"Expected the password of {describe_database(choices.database_url)}:"
+                    " leave --yes out to be asked for it, or"
                     " put the address with its password into SAANPHAEN_DATABASE_URL for this command."
                 ) from error
             choices = choices.with_database(ask_database_password(interview, choices.database_url))

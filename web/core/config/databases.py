@@ -135,8 +135,8 @@ def ensure_installed(database_url: str) -> None:
     """
     if revision_at(database_url) is None:
         raise DatabaseUnavailable(
-            f"Expected the database of an installation, but {describe_database(database_url)} holds none: `saanphaen init` makes"
-            " one; where there is one, name it by --settings FILE or SAANPHAEN_DATABASE_URL.",
+            f"Expected the database of an installation, but {describe_database(database_url)} holds none:"
+            " `saanphaen init` makes one; where there is one, name it by --settings FILE or SAANPHAEN_DATABASE_URL.",
             reason="empty",
         )
 

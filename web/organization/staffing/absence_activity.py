@@ -28,7 +28,7 @@ _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 
 @dataclass(frozen=True, slots=True)
 class DoneStep:
-    """A completed step, with who did it and its plan. `document_names` names its edition, official letter and order, if any."""
+    """A completed step, with who did it and its plan. `document_names` names any edition, letter and order."""
 
     step: DoneByOrder
     actor_name: str

@@ -69,7 +69,7 @@ def describe_candidate_positions(read: Reading, positions: Sequence[str]) -> str
 
 
 def prefetch_positions(read: Reading, positions: Collection[str]) -> None:
-    """Load the holders of many positions, so that `describe_awaited_position` and `describe_candidate_positions` need no query for each."""
+    """Load the holders of many positions at once, so that describing them needs no query for each."""
     filter_filled_positions(read.session, positions, read.now)
     holders = holders_of_any(
         read.session, [position for position in positions if _has_single_holder(position)], read.now

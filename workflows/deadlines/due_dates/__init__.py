@@ -1,7 +1,8 @@
 """Statutory deadlines: a record with a history for every due date, and the escalation policies.
 
-`workflows.install` adds the listener `DeadlineListener` and the scheduled jobs `EscalationJob` and `EscalationActionJob` to the engine.
-Pages use `find_deadline` and `explain_deadline`. `explain` implements `saanphaen clocks explain`.
+`workflows.install` adds the listener `DeadlineListener` and the scheduled jobs `EscalationJob` and
+`EscalationActionJob` to the engine. Pages use `find_deadline` and `explain_deadline`. `explain` implements `saanphaen
+clocks explain`.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Fires the escalation levels that are due, each once and in order, however many workers run.
 
-`EscalationJob` is a scheduled job of the engine. Each batch locks its deadlines. The notifications, the record that they
-were sent and the next planned levels are written in one transaction.
+`EscalationJob` is a scheduled job of the engine. Each batch locks its deadlines. The notifications, the record that
+they were sent and the next planned levels are written in one transaction.
 """
 
 from __future__ import annotations

@@ -89,7 +89,7 @@ class TaskDeadline(Base):
 
 
 ARRIVED_OVERDUE = TaskDeadline.__table__.c.started_at > TaskDeadline.__table__.c.due
-"""The SQL version of `workflows.core.calendar.was_overdue_on_arrival`: the due date had passed before the task arrived."""
+"""The SQL version of `workflows.core.calendar.was_overdue_on_arrival`: the task arrived after its due date."""
 
 
 class DeadlineEvent(Base):

@@ -1,8 +1,9 @@
 """Leases queued deliveries to one sender at a time, and records the results.
 
-This module does no network I/O. `lease_due_parcels` packs and leases parcels in a short transaction, the sender works outside any
-transaction, and `mark_sent` or `record_delivery_failure` records the result in a new one. If a sender crashes, another takes over when the
-lease expires. A parcel keeps its key, so that the receiving service can detect a duplicate.
+This module does no network I/O. `lease_due_parcels` packs and leases parcels in a short transaction, the sender works
+outside any transaction, and `mark_sent` or `record_delivery_failure` records the result in a new one. If a sender
+crashes, another takes over when the lease expires. A parcel keeps its key, so that the receiving service can detect a
+duplicate.
 """
 
 from __future__ import annotations

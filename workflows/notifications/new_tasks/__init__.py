@@ -1,7 +1,7 @@
 """Notifies people of tasks that they can claim or that were assigned to them.
 
-`workflows.install` registers the listener `TaskEventRecorder` and the scheduled job `NewTaskNotifier` with the engine. The
-listener stores a row for each task event, and a worker turns the stored rows into notifications in batches.
+`workflows.install` registers the listener `TaskEventRecorder` and the scheduled job `NewTaskNotifier` with the engine.
+The listener stores a row for each task event, and a worker turns the stored rows into notifications in batches.
 """
 
 from __future__ import annotations

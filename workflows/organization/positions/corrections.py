@@ -21,7 +21,7 @@ ANONYMISED_NAME_PREFIX: Final = "[บุคคล "
 """The start of the placeholder that replaces an anonymised name."""
 
 FOR_AUDITORS: Final = "audit:"
-"""The prefix of `RegisterCorrection.what` for a change that auditors read, rather than a column (see `term_history.py`)."""
+"""The prefix of `RegisterCorrection.what` for a change that auditors read, not a column (see `term_history.py`)."""
 _NAMES: Final = PreparedOfSome(
     lambda people: (
         select(Person.id, Person.name, RegisterCorrection.recorded_at, RegisterCorrection.before)

@@ -80,7 +80,7 @@ class SubstitutesRefused(DomainError):
 
 
 def possible_substitute_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
-    """Return the roles that a rule may name as substitutes for a role. There are none for roles in `ROLES_WITHOUT_SUBSTITUTION`."""
+    """Return the roles that a rule may name as substitutes for a role: none for `ROLES_WITHOUT_SUBSTITUTION`."""
     if role in ROLES_WITHOUT_SUBSTITUTION:
         return ()
     levels = _SUBSTITUTE_LEVELS[role_of(role).level]

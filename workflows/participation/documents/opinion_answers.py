@@ -111,8 +111,14 @@ def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]
     )
     signer = "ผู้ว่าราชการจังหวัด" if round_.document.level == PlanLevel.PROVINCE else "หัวหน้ากลุ่มจังหวัด"
     for closing in early_closings(session, round_):
-        days = f"ประกาศไว้ถึงวันที่ {format_date_or_blank(closing.advertised_day)} ปิดรับวันที่ {format_date_or_blank(closing.last_day)}"
-        order = f"ตามคำสั่ง{signer} ที่ {closing.order_number} ลงวันที่ {format_date_or_blank(closing.order_date)} เหตุผล: {closing.reason}"
+        days = (
+            f"ประกาศไว้ถึงวันที่ {format_date_or_blank(closing.advertised_day)}"
+            f" ปิดรับวันที่ {format_date_or_blank(closing.last_day)}"
+        )
+        order = (
+            f"ตามคำสั่ง{signer} ที่ {closing.order_number}"
+            f" ลงวันที่ {format_date_or_blank(closing.order_date)} เหตุผล: {closing.reason}"
+        )
         yield CLOSED_EARLY, f"{days} {order if closing.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
     for skip in skips_of(session, round_.document):
         if skip.round == round_.consultation.round:

@@ -30,8 +30,8 @@ SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED,
 class PlanFilter:
     """The criteria for the list of plans. An empty value matches everything.
 
-    `late` selects plans with a step that became overdue after it opened. `arrived_overdue` selects plans whose overdue steps
-    were all overdue already when they opened. A cycle's board makes the same distinction.
+    `late` selects plans with a step that became overdue after it opened. `arrived_overdue` selects plans whose overdue
+    steps were all overdue already when they opened. A cycle's board makes the same distinction.
     """
 
     cycle: str = ""

@@ -87,8 +87,8 @@ def record(
 ) -> Decision:
     """Record a decision, mark its edition as decided, and open its remarks.
 
-    With `of_agenda`, the plan's cluster or member provinces are not notified here. `notify_meeting_results` notifies them once
-    for the whole meeting.
+    With `of_agenda`, the plan's cluster or member provinces are not notified here. `notify_meeting_results` notifies
+    them once for the whole meeting.
 
     Raises:
         NotTheEndingBody: A national body would end a plan, but the cycle reserves that for another body.

@@ -35,8 +35,8 @@ class GrantOrigin(StrEnum):
 class AuthorityEvidence:
     """The staff register's data on a person at the time of an action.
 
-    `approved_by` is never the requester. `account_access_events` lists the events through which others could have accessed the
-    account.
+    `approved_by` is never the requester. `account_access_events` lists the events through which others could have
+    accessed the account.
     """
 
     administrator: bool

@@ -19,8 +19,8 @@ ARCHIVED: Final = "as long as the plan, an official record"
 def table(name: str, treatment: Treatment, columns: str, facts: tuple[str, str, str, str]) -> TableDescription:
     """Build the inventory entry of a table.
 
-    `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `ColumnKind`. `facts`
-    gives the purpose, the legal basis, the readers and the retention period.
+    `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `ColumnKind`.
+    `facts` gives the purpose, the legal basis, the readers and the retention period.
     """
     kinds = {}
     for part in columns.split():

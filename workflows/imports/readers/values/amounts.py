@@ -43,7 +43,8 @@ _IN_HEADING: Final = re.compile(
 )
 _DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
-    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])|(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+) ?(?:\)|$))",
+    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])"
+    rf"|(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+) ?(?:\)|$))",
     re.IGNORECASE,
 )
 _UNIT_SYNONYMS: Final = (

@@ -135,7 +135,8 @@ def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, s
 def dissolve_group(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None, revision: int) -> int:
     """Delete a group with its answer and effects, and return how many opinions it had.
 
-    The opinions move to the group `into`, or become unsorted. The errors of `lock_round_for_editing` can also be raised.
+    The opinions move to the group `into`, or become unsorted. The errors of `lock_round_for_editing` can also be
+    raised.
 
     Raises:
         GroupChanged: The group has changed since `revision`, or `into` is the group itself.

@@ -86,7 +86,7 @@ class PreviewRow:
 
 
 class OpinionFileRows(list[OpinionImportRow]):
-    """The rows of a file with its interpretation, so that `import_opinions` can refuse them while a question is open."""
+    """A file's rows and interpretation, so that `import_opinions` can refuse them while a question is open."""
 
     def __init__(self, interpretation: Interpretation) -> None:
         super().__init__()
@@ -212,8 +212,8 @@ def first_entered_at(session: Session, round_: Round, condition: ColumnElement[b
 def withhold_imported_opinions(uow: UnitOfWork, round_: Round, action_id: int) -> int:
     """Withhold an import's opinions as entered by mistake, so that the same rows count as new again.
 
-    Raise `ImportInUse` if an opinion has been grouped, answered or published. The errors of `lock_round_for_entry` can also
-    be raised.
+    Raise `ImportInUse` if an opinion has been grouped, answered or published. The errors of `lock_round_for_entry` can
+    also be raised.
     """
     lock_round_for_entry(uow, round_)
     require_unused(dependencies_of(uow.session, round_, action_id))

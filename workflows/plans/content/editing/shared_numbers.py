@@ -65,7 +65,7 @@ def labels_if_separate(content: Content, chosen: Mapping[str, str]) -> list[str]
 def match_with_answers(
     uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str], answers: Mapping[str, str]
 ) -> tuple[int, int]:
-    """Match names as `resolve_names` does. `answers` holds `NEW` or one of the `others` for the name of each question."""
+    """Match names as `resolve_names` does. `answers` holds `NEW` or one of the `others` for each question's name."""
     merged = {key: answer for key, answer in answers.items() if answer != NEW}
     if not merged:
         return register_and_match(uow, plan_key, chosen)

@@ -74,7 +74,7 @@ class UndoQuestion:
         return any(conflict.since not in (ConflictKind.GONE, ConflictKind.ANSWERED) for conflict in self.obstacles)
 
     def answer(self, mode: str) -> str:
-        """Return the token that undoes only the rest of the step (`KEEP_LATER`), or as much as possible (`OVERWRITE_LATER`)."""
+        """Return the token that undoes only the rest of the step (`KEEP_LATER`), or all it can (`OVERWRITE_LATER`)."""
         state = [
             (
                 conflict.since,

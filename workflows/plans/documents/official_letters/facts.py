@@ -79,7 +79,8 @@ def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, s
     is_open = context.is_draft and context.task.ended_at is None
     writer = signature_lines(read, context.by, context.at)
     is_signed_in_task = context.by is not None and context.task.element_id in {INVITING, *SIGNINGS}
-    head_position = f"{DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD}@{document.unit}"
+    head_role = DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD
+    head_position = f"{head_role}@{document.unit}"
     signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
     prefix = letterhead.prefix if letterhead.id == 0 else letterhead_of(session, document, context.at).prefix
     circular_date = f" ลงวันที่ {format_date_or_blank(cycle.circular_date)}" if cycle.circular_date else ""

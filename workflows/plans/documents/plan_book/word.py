@@ -108,7 +108,10 @@ class _Writer:
                 number = (
                     field_start(rf"PAGEREF {_toc_bookmark_name(entry_index)} \h") + text_run_xml(page, 0) + FIELD_END
                 )
-                line = f'<w:hyperlink w:anchor="{_toc_bookmark_name(entry_index)}">{text_run_xml(entry.text, 0)}{_TAB}{number}</w:hyperlink>'
+                line = (
+                    f'<w:hyperlink w:anchor="{_toc_bookmark_name(entry_index)}">'
+                    f"{text_run_xml(entry.text, 0)}{_TAB}{number}</w:hyperlink>"
+                )
                 start = field_start(rf"TOC {switch} \h \z") if entry is entries[0] else ""
                 end = FIELD_END if entry is entries[-1] else ""
                 name = f"TOC{entry.level}" if entry.level else "TableofFigures"
@@ -164,7 +167,8 @@ def book_styles(size: int) -> str:
         key = name.title().replace("Toc", "TOC").replace(" Of ", "of").replace(" ", "")
         return (
             f'<w:style w:type="paragraph" w:styleId="{key}"><w:name w:val="{name}"/><w:basedOn w:val="Normal"/>'
-            f'<w:qFormat/><w:pPr>{properties}</w:pPr><w:rPr>{word.character_properties(0, bold=bold)}<w:color w:val="{colour}"/>'
+            f"<w:qFormat/><w:pPr>{properties}</w:pPr>"
+            f'<w:rPr>{word.character_properties(0, bold=bold)}<w:color w:val="{colour}"/>'
             f"{word.character_properties(round(size * share))}</w:rPr></w:style>"
         )
 
@@ -184,7 +188,10 @@ def book_styles(size: int) -> str:
         if level == 1:
             chapter_start = "<w:pageBreakBefore/>" + borders(4, 8, "bottom")
             centred = ALIGNED["center"]
-        heading_spacing = f'<w:spacing w:before="{above}" w:after="{below}" w:line="{round(LINE_HEIGHT * share)}" w:lineRule="exact"/>'
+        heading_spacing = (
+            f'<w:spacing w:before="{above}" w:after="{below}"'
+            f' w:line="{round(LINE_HEIGHT * share)}" w:lineRule="exact"/>'
+        )
         indent = f'<w:ind w:left="{max(level - MAX_TOC_LEVEL - 1, 0) * _INDENT_STEP // 2}"/>'
         properties = f"<w:keepNext/><w:keepLines/>{chapter_start}{heading_spacing}{indent}{centred}{outline}"
         return style(name, properties, share, bold=True, colour=_ACCENT if level <= MAX_TOC_LEVEL else "auto")

@@ -159,7 +159,10 @@ class WordText:
         numbering = indent = ""
         if paragraph.position:
             numbering = self._lists.add(paragraph.position, in_cell=bool(cell_style))
-            indent = f'<w:ind w:left="{round(paragraph.indent * _TWIPS_PER_POINT)}" w:hanging="{round(paragraph.hanging * _TWIPS_PER_POINT)}"/>'
+            indent = (
+                f'<w:ind w:left="{round(paragraph.indent * _TWIPS_PER_POINT)}"'
+                f' w:hanging="{round(paragraph.hanging * _TWIPS_PER_POINT)}"/>'
+            )
         elif name == "BodyText" and paragraph.align in {"center", "right"}:
             indent = '<w:ind w:firstLine="0"/>'
         align = word.ALIGNED["center" if paragraph.role in {"figure", "caption"} else paragraph.align]

@@ -22,7 +22,10 @@ USUAL_FONT: Final = "TH SarabunPSK"
 
 _OPEN_XML: Final = "http://schemas.openxmlformats.org"
 _RELATIONSHIPS: Final = f"{_OPEN_XML}/officeDocument/2006/relationships"
-NAMESPACES: Final = f'xmlns:w="{_OPEN_XML}/wordprocessingml/2006/main" xmlns:r="{_RELATIONSHIPS}" xmlns:v="urn:schemas-microsoft-com:vml"'
+NAMESPACES: Final = (
+    f'xmlns:w="{_OPEN_XML}/wordprocessingml/2006/main" xmlns:r="{_RELATIONSHIPS}"'
+    ' xmlns:v="urn:schemas-microsoft-com:vml"'
+)
 _PART_TYPES: Final = {"cover": "header"}  # the types of the parts whose name is not their type
 _SETTINGS: Final = (
     f'<w:settings {NAMESPACES}>{{}}<w:compat><w:compatSetting w:name="compatibilityMode" '
