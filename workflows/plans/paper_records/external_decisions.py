@@ -161,7 +161,7 @@ def outcomes_of(session: Session, document: Document, body: DecisionBody) -> Map
     if body != session.get_one(Cycle, document.cycle_id).ending_body:
         return labels
     # The body that may end a plan rejects it, instead of passing it on with its disagreement.
-    other_labels: dict[Outcome, str] = {
+    other_labels: dict[DecisionOutcome, str] = {
         outcome: label for outcome, label in labels.items() if outcome != DecisionOutcome.DISAGREE
     }
     return {**other_labels, DecisionOutcome.REJECT: "ไม่เห็นชอบ"}
