@@ -28,7 +28,7 @@ MANUAL_START_COMMAND: Final = "; ".join(
 class FileReporter(Protocol):
     """A callback that reports a file to the operator."""
 
-    def __call__(self, what: str, where: object, *, is_new: bool) -> None:
+    def __call__(self, label: str, location: object, *, is_new: bool) -> None:
         """Report a file's purpose and location, and whether it was just created."""
 
 
