@@ -10,8 +10,7 @@ from dataclasses import replace
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.data_items import Association, DataItems, LoopData
 from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
 from engine.bpmn.parse_context import ParseContext, expression, text_of
@@ -37,7 +36,10 @@ def read_data(xml: etree._Element, owner: str, data: DataItems, context: ParseCo
     A child that contains a flow node or a sequence flow is not treated as data, because that would hide part of the
     flow.
     """
-    if xml.tag not in _DATA_TAGS or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
+    if (
+        xml.tag not in _DATA_TAGS
+        or next(xml.iterdescendants(*vocabulary.NODE_KINDS, vocabulary.SEQUENCE_FLOW), None) is not None
+    ):
         return False
     data.keep(xml, owner)
     _read_item(xml, owner, data, context)
@@ -50,7 +52,7 @@ def _read_item(xml: etree._Element, owner: str, data: DataItems, context: ParseC
     A data store has no variable, so an association with it is recorded as unread.
     """
     tag = str(xml.tag)
-    for setting in xml.iterfind(f"{v.EXTENSION_ELEMENTS}/*"):
+    for setting in xml.iterfind(f"{vocabulary.EXTENSION_ELEMENTS}/*"):
         context.record_unread(setting, owner)
     if tag in _ITEMS:
         data.items[str(xml.get("id", ""))] = str(xml.get("name", ""))
@@ -73,7 +75,7 @@ def _read_item(xml: etree._Element, owner: str, data: DataItems, context: ParseC
 def _read_object(xml: etree._Element, owner: str, data: DataItems) -> None:
     """Read the scope and the initial value of a data object."""
     object_id = str(xml.get("id", ""))
-    initial_value = xml.get(v.saanphaen("firstValue"))
+    initial_value = xml.get(vocabulary.saanphaen("firstValue"))
     data.object_scopes[object_id] = owner
     if initial_value is not None:
         data.first_values[object_id] = expression(initial_value)
@@ -141,7 +143,7 @@ def objects_of(scopes: Mapping[str, object], data: DataItems) -> dict[str, dict[
 def _read_association(xml: etree._Element, owner: str, context: ParseContext) -> Association:
     association = Association(xml, xml.tag == _INPUT)
     for child in xml.iterchildren("*"):
-        tag = v.local(str(child.tag))
+        tag = vocabulary.local(str(child.tag))
         if tag == "sourceRef":
             association.sources.append(reference(text_of(child)))
         elif tag == "targetRef":
@@ -149,13 +151,13 @@ def _read_association(xml: etree._Element, owner: str, context: ParseContext) ->
         elif tag == "transformation":
             association.transformation = read_data_expression(child, context, owner)
         elif tag == "assignment":
-            ends = {v.local(str(end.tag)): end for end in child.iterchildren("*")}
+            ends = {vocabulary.local(str(end.tag)): end for end in child.iterchildren("*")}
             if "from" in ends and "to" in ends:
                 source = read_data_expression(ends["from"], context, owner)
                 association.assignments.append((source, text_of(ends["to"]).removeprefix("=").strip()))
             else:
                 context.record_unread(child, owner)
-        elif child.tag != v.DOCUMENTATION:
+        elif child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, owner)
     return association
 

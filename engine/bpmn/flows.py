@@ -6,8 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.model import Expression, SequenceFlow
 from engine.bpmn.nodes import ParsedNode
 from engine.bpmn.parse_context import Attributes, ParseContext
@@ -22,10 +21,12 @@ def move_flows_to_their_process(processes: Sequence[etree._Element], context: Pa
     """
     if len(processes) == 1:
         return
-    process_by_node_id = {node.get("id"): process for process in processes for node in process.iter(*v.NODE_KINDS)}
+    process_by_node_id = {
+        node.get("id"): process for process in processes for node in process.iter(*vocabulary.NODE_KINDS)
+    }
     crossing: list[etree._Element] = []
     for process in processes:
-        for xml in list(process.iter(v.SEQUENCE_FLOW)):
+        for xml in list(process.iter(vocabulary.SEQUENCE_FLOW)):
             source, target = (
                 process_by_node_id.get((xml.get(end) or "").strip()) for end in ("sourceRef", "targetRef")
             )
@@ -38,7 +39,12 @@ def move_flows_to_their_process(processes: Sequence[etree._Element], context: Pa
             context.report(rules.FLOW_BETWEEN_POOLS, xml, xml.get("id"), **facts)
             crossing.append(xml)
     crossing_ids = {xml.get("id") for xml in crossing}
-    flow_refs = (flow_ref for process in processes for flow_ref in process.iter(v.INCOMING, v.OUTGOING) if crossing)
+    flow_refs = (
+        flow_ref
+        for process in processes
+        for flow_ref in process.iter(vocabulary.INCOMING, vocabulary.OUTGOING)
+        if crossing
+    )
     for xml in (*crossing, *[flow_ref for flow_ref in flow_refs if (flow_ref.text or "").strip() in crossing_ids]):
         parent = xml.getparent()
         if parent is not None:
@@ -102,11 +108,11 @@ class FlowReader:
         attributes.close()
         condition: Expression | None = None
         for child in xml.iterchildren("*"):
-            if child.tag == v.CONDITION_EXPRESSION:
+            if child.tag == vocabulary.CONDITION_EXPRESSION:
                 condition = read_formal_expression(child, self._context, flow_id, is_condition=True)
-            elif child.tag == v.EXTENSION_ELEMENTS:
+            elif child.tag == vocabulary.EXTENSION_ELEMENTS:
                 read_extensions(child, settings, None, flow_id, self._context)
-            elif child.tag != v.DOCUMENTATION:
+            elif child.tag != vocabulary.DOCUMENTATION:
                 self._context.record_unread(child, flow_id)
         for attribute, reference in (("sourceRef", source), ("targetRef", target)):
             if reference not in nodes:

@@ -6,8 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.parse_context import Attributes, ParseContext
 
 
@@ -22,7 +21,7 @@ def read_lanes(
         Attributes(lane_set, context, lane_set.get("id")).close()
         assigned_ids: set[str] = set()  # elements that are already in a lane of this set
         for lane in lane_set.iterchildren("*"):
-            if lane.tag != v.LANE:
+            if lane.tag != vocabulary.LANE:
                 _record_unread_child(lane, lane_set, context)
                 continue
             child_lane_sets = _read_lane(lane, lane_of, nodes, assigned_ids, context)
@@ -44,7 +43,7 @@ def _read_lane(
     attributes.close()
     child_lane_sets: list[etree._Element] = []
     for child in lane.iterchildren("*"):
-        if child.tag == v.FLOW_NODE_REF:
+        if child.tag == vocabulary.FLOW_NODE_REF:
             reference = context.text_in(child, lane_id)
             if reference in nodes:
                 lane_of[reference] = name
@@ -53,7 +52,7 @@ def _read_lane(
                 assigned_ids.add(reference)
             else:
                 context.report(rules.LANE_REFERENCE, child, lane_id, lane=name, reference=reference)
-        elif child.tag == v.CHILD_LANE_SET:
+        elif child.tag == vocabulary.CHILD_LANE_SET:
             child_lane_sets.append(child)
         else:
             _record_unread_child(child, lane, context)
@@ -61,5 +60,5 @@ def _read_lane(
 
 
 def _record_unread_child(xml: etree._Element, owner: etree._Element, context: ParseContext) -> None:
-    if xml.tag != v.DOCUMENTATION:
+    if xml.tag != vocabulary.DOCUMENTATION:
         context.record_unread(xml, xml.get("id") or owner.get("id"))

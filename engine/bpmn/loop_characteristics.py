@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.data_items import DataItems, LoopData
 from engine.bpmn.model import EventDefinition, Expression, MultiInstance, StandardLoop
 from engine.bpmn.parse_context import Attributes, ParseContext, text_of
@@ -14,7 +14,7 @@ from engine.bpmn.roots import Roots, find_event, read_event, read_formal_express
 from engine.bpmn.vocabulary import reference, zeebe
 
 _ITEMS = frozenset(
-    v.bpmn(name) for name in ("loopDataInputRef", "loopDataOutputRef", "inputDataItem", "outputDataItem")
+    vocabulary.bpmn(name) for name in ("loopDataInputRef", "loopDataOutputRef", "inputDataItem", "outputDataItem")
 )
 
 
@@ -27,9 +27,9 @@ def read_loop(xml: etree._Element, element_id: str, context: ParseContext) -> St
     attributes.close()
     condition: Expression | None = None
     for child in xml.iterchildren("*"):
-        if child.tag == v.LOOP_CONDITION:
+        if child.tag == vocabulary.LOOP_CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
-        elif child.tag != v.DOCUMENTATION:
+        elif child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, element_id)
     return StandardLoop(test_before, maximum, condition)
 
@@ -49,20 +49,20 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     complex_events: list[tuple[Expression, EventDefinition]] = []
     loop: Attributes | None = None
     for child in xml.iterchildren("*"):
-        if child.tag == v.LOOP_CARDINALITY:
+        if child.tag == vocabulary.LOOP_CARDINALITY:
             cardinality = read_formal_expression(child, context, element_id, is_condition=True)
-        elif child.tag == v.COMPLETION_CONDITION:
+        elif child.tag == vocabulary.COMPLETION_CONDITION:
             completion = read_formal_expression(child, context, element_id, is_condition=True)
-        elif child.tag == v.COMPLEX_BEHAVIOR:
+        elif child.tag == vocabulary.COMPLEX_BEHAVIOR:
             complex_events += _read_complex(child, element_id, roots, context)
-        elif child.tag == v.EXTENSION_ELEMENTS:
+        elif child.tag == vocabulary.EXTENSION_ELEMENTS:
             for setting in child.iterchildren("*"):
                 if setting.tag == zeebe("loopCharacteristics") and loop is None:
                     loop = Attributes(setting, context, element_id)
                     context.text_in(setting, element_id)
                 else:
                     context.record_unread(setting, element_id)
-        elif child.tag != v.DOCUMENTATION and not _read_items(child, element_id, roots.data):
+        elif child.tag != vocabulary.DOCUMENTATION and not _read_items(child, element_id, roots.data):
             context.record_unread(child, element_id)
     multi_instance = MultiInstance(
         sequential=sequential,
@@ -84,11 +84,14 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
 
 def _read_items(xml: etree._Element, element_id: str, data: DataItems) -> bool:
     """Read a standard data element of a multi-instance loop. Return False for any other element."""
-    if xml.tag not in _ITEMS or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
+    if (
+        xml.tag not in _ITEMS
+        or next(xml.iterdescendants(*vocabulary.NODE_KINDS, vocabulary.SEQUENCE_FLOW), None) is not None
+    ):
         return False
     loop = data.loops.setdefault(element_id, LoopData())
     data.keep(xml, element_id)
-    match v.local(str(xml.tag)):
+    match vocabulary.local(str(xml.tag)):
         case "loopDataInputRef":
             loop.collection = reference(text_of(xml))
         case "loopDataOutputRef":
@@ -123,11 +126,11 @@ def _read_complex(
     condition = Expression("", is_feel=True)
     events: list[EventDefinition] = []
     for child in xml.iterchildren("*"):
-        if child.tag == v.CONDITION:
+        if child.tag == vocabulary.CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
-        elif child.tag == v.COMPLEX_BEHAVIOR_EVENT:
+        elif child.tag == vocabulary.COMPLEX_BEHAVIOR_EVENT:
             events += _read_thrown_events(child, element_id, roots, context)
-        elif child.tag != v.DOCUMENTATION:
+        elif child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, element_id)
     return ((condition, event) for event in events)
 
@@ -141,12 +144,12 @@ def _read_thrown_events(
     attributes.close()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
-        if tag in v.EVENT_DEFINITIONS:
-            yield read_event(child, v.EVENT_DEFINITIONS[tag], roots, context, element_id)
-        elif tag == v.EVENT_DEFINITION_REF:
+        if tag in vocabulary.EVENT_DEFINITIONS:
+            yield read_event(child, vocabulary.EVENT_DEFINITIONS[tag], roots, context, element_id)
+        elif tag == vocabulary.EVENT_DEFINITION_REF:
             event_id = reference(context.text_in(child, element_id))
             event = find_event(("eventDefinitionRef", event_id), child, roots, context, element_id)
             if event is not None:
                 yield event
-        elif tag != v.DOCUMENTATION:
+        elif tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, element_id)

@@ -8,12 +8,12 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.model import ElementKind, Expression, Message
 from engine.bpmn.vocabulary import reference
 
 _TASKS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
-_MESSAGE_EVENT: Final = v.bpmn("messageEventDefinition")
+_MESSAGE_EVENT: Final = vocabulary.bpmn("messageEventDefinition")
 # The IDs of connected elements, and the message flows that connect them.
 _Group = tuple[set[str], list[etree._Element]]  # noqa: SLF001 - lxml's own name for the type
 
@@ -27,7 +27,7 @@ def carried_messages(
     one of the elements or flows names. Otherwise a message is created with the flow's name, or with its ID if the name
     is not unique. A group that names several messages is ambiguous and is skipped.
     """
-    flows = list(root.iter(v.MESSAGE_FLOW))
+    flows = list(root.iter(vocabulary.MESSAGE_FLOW))
     if not flows:
         return {}
     message_refs = _read_message_refs(root, {end for flow in flows for end in ends_of(flow)})
@@ -53,17 +53,17 @@ def carried_messages(
 
 def without_message(root: etree._Element) -> set[str]:
     """Return the elements that send or wait for whatever their message flow carries."""
-    ends = {end for flow in root.iter(v.MESSAGE_FLOW) for end in ends_of(flow)}
+    ends = {end for flow in root.iter(vocabulary.MESSAGE_FLOW) for end in ends_of(flow)}
     return {element for element, message in _read_message_refs(root, ends).items() if not message} if ends else set()
 
 
 def _read_message_refs(root: etree._Element, ids: set[str]) -> dict[str, str]:
     """Return the message ID of each given element that sends or receives one, or "" if it names none."""
     message_refs: dict[str, str] = {}
-    for xml in root.iter(*v.NODE_KINDS):
+    for xml in root.iter(*vocabulary.NODE_KINDS):
         key = str(xml.get("id"))
-        kind = v.NODE_KINDS[str(xml.tag)]
-        event = xml.find(_MESSAGE_EVENT) if kind in v.EVENTS else None
+        kind = vocabulary.NODE_KINDS[str(xml.tag)]
+        event = xml.find(_MESSAGE_EVENT) if kind in vocabulary.EVENTS else None
         if key in ids and (kind in _TASKS or event is not None):
             message_refs[key] = reference((xml if event is None else event).get("messageRef"))
     return message_refs

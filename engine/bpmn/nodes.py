@@ -7,8 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.data import read_data
 from engine.bpmn.juel import is_juel
 from engine.bpmn.loop_characteristics import read_loop, read_multi_instance
@@ -32,12 +31,12 @@ from engine.bpmn.vocabulary import namespace
 _WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
 _WITH_OPERATION = _WITH_MESSAGE | {ElementKind.SERVICE_TASK}
 _CONDITIONS = {
-    (ElementKind.COMPLEX_GATEWAY, v.ACTIVATION_CONDITION): "activation",
-    (ElementKind.AD_HOC_SUB_PROCESS, v.COMPLETION_CONDITION): "completion",
+    (ElementKind.COMPLEX_GATEWAY, vocabulary.ACTIVATION_CONDITION): "activation",
+    (ElementKind.AD_HOC_SUB_PROCESS, vocabulary.COMPLETION_CONDITION): "completion",
 }
 _THROWING = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 _CODED = frozenset({EventKind.ERROR, EventKind.ESCALATION})
-_WITH_DEFAULT = v.ACTIVITIES | v.GATEWAYS
+_WITH_DEFAULT = vocabulary.ACTIVITIES | vocabulary.GATEWAYS
 
 
 @dataclass(slots=True)
@@ -86,7 +85,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     attributes.element_id = attributes.name("id") or None
     element_id = attributes.element_id or ""
     if not element_id:
-        context.report(rules.MISSING_ID, xml, None, tag=v.local(str(xml.tag)))
+        context.report(rules.MISSING_ID, xml, None, tag=vocabulary.local(str(xml.tag)))
     parts = _read_parts(xml, kind, element_id, roots, context)
     settings = parts.settings
     read_saanphaen_attributes(attributes, settings.properties)
@@ -115,16 +114,20 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         interrupting=_interrupts(attributes, interrupting_attribute, parts, context)
         if is_boundary or is_start
         else True,
-        triggered_by_event=attributes.flag("triggeredByEvent", default=False) if kind in v.CONTAINERS else False,
+        triggered_by_event=attributes.flag("triggeredByEvent", default=False)
+        if kind in vocabulary.CONTAINERS
+        else False,
         parallel_multiple=attributes.flag("parallelMultiple", default=False) if catches else False,
         instantiate=(
             attributes.flag("instantiate", default=False) if is_gateway or kind is ElementKind.RECEIVE_TASK else False
         ),
         for_compensation=attributes.flag("isForCompensation", default=False) and not _starts_with_compensation(parts)
-        if kind in v.ACTIVITIES
+        if kind in vocabulary.ACTIVITIES
         else False,
-        start_quantity=attributes.whole_number("startQuantity", default=1) if kind in v.ACTIVITIES else 1,
-        completion_quantity=attributes.whole_number("completionQuantity", default=1) if kind in v.ACTIVITIES else 1,
+        start_quantity=attributes.whole_number("startQuantity", default=1) if kind in vocabulary.ACTIVITIES else 1,
+        completion_quantity=attributes.whole_number("completionQuantity", default=1)
+        if kind in vocabulary.ACTIVITIES
+        else 1,
         event_gateway_type=attributes.choice("eventGatewayType", "Exclusive", "Parallel")
         if is_gateway
         else "Exclusive",
@@ -144,7 +147,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         properties=settings.properties,
         line=xml.sourceline,
     )
-    is_foreign = any(namespace(name) not in ("", v.SAANPHAEN) for name in attributes)
+    is_foreign = any(namespace(name) not in ("", vocabulary.SAANPHAEN) for name in attributes)
     attributes.close()
     return ParsedNode(element, parts.incoming, parts.outgoing, parts.inside, operation, is_foreign)
 
@@ -155,19 +158,19 @@ def _read_parts(
     parts = _NodeChildren(kind)
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
-        if tag == v.INCOMING:
+        if tag == vocabulary.INCOMING:
             parts.incoming.append(context.text_in(child, element_id))
-        elif tag == v.OUTGOING:
+        elif tag == vocabulary.OUTGOING:
             parts.outgoing.append(context.text_in(child, element_id))
-        elif tag == v.DOCUMENTATION:
+        elif tag == vocabulary.DOCUMENTATION:
             parts.documentation.append(context.documentation_text(child, element_id))
-        elif tag == v.EXTENSION_ELEMENTS:
+        elif tag == vocabulary.EXTENSION_ELEMENTS:
             read_extensions(child, parts.settings, kind, element_id, context)
-        elif (kind in v.EVENTS and _read_event_part(child, parts, element_id, roots, context)) or (
-            kind in v.ACTIVITIES and _read_repetition(child, parts, element_id, roots, context)
+        elif (kind in vocabulary.EVENTS and _read_event_part(child, parts, element_id, roots, context)) or (
+            kind in vocabulary.ACTIVITIES and _read_repetition(child, parts, element_id, roots, context)
         ):
             continue
-        elif kind in v.CONTAINERS and tag in v.SCOPE_CONTENT_TAGS:
+        elif kind in vocabulary.CONTAINERS and tag in vocabulary.SCOPE_CONTENT_TAGS:
             parts.inside.append(child)
         elif not _read_condition_or_data(child, parts, element_id, roots, context):
             context.record_unread(child, element_id)
@@ -182,22 +185,22 @@ def _read_condition_or_data(
     if name is not None:
         setattr(parts, name, read_formal_expression(xml, context, element_id, is_condition=True))
         return True
-    return parts.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, context)
+    return parts.kind not in vocabulary.GATEWAYS and read_data(xml, element_id, roots.data, context)
 
 
 def _read_event_part(
     xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
-    if xml.tag == v.EVENT_DEFINITION_REF:
-        event_id = v.reference(context.text_in(xml, element_id))
+    if xml.tag == vocabulary.EVENT_DEFINITION_REF:
+        event_id = vocabulary.reference(context.text_in(xml, element_id))
         if not event_id:
-            context.report(rules.WITHOUT_EFFECT, xml, element_id, name=v.local(str(xml.tag)))
+            context.report(rules.WITHOUT_EFFECT, xml, element_id, name=vocabulary.local(str(xml.tag)))
             return True
         event = find_event(("eventDefinitionRef", event_id), xml, roots, context, element_id)
         if event is not None:
             parts.events.append(event)
         return True
-    kind = v.EVENT_DEFINITIONS.get(str(xml.tag))
+    kind = vocabulary.EVENT_DEFINITIONS.get(str(xml.tag))
     if kind is None:
         return False
     parts.events.append(read_event(xml, kind, roots, context, element_id))
@@ -207,11 +210,11 @@ def _read_event_part(
 def _read_repetition(
     xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
-    if xml.tag not in (v.STANDARD_LOOP, v.MULTI_INSTANCE):
+    if xml.tag not in (vocabulary.STANDARD_LOOP, vocabulary.MULTI_INSTANCE):
         return False
     if parts.multi_instance is not None or parts.standard_loop is not None:
-        context.report(rules.DOUBLED_SETTING, xml, element_id, setting=v.local(str(xml.tag)))
-    if xml.tag == v.STANDARD_LOOP:
+        context.report(rules.DOUBLED_SETTING, xml, element_id, setting=vocabulary.local(str(xml.tag)))
+    if xml.tag == vocabulary.STANDARD_LOOP:
         parts.standard_loop = read_loop(xml, element_id, context)
     else:
         parts.multi_instance = read_multi_instance(xml, element_id, roots, context)
@@ -257,8 +260,8 @@ def _interrupts(attributes: Attributes, name: str, parts: _NodeChildren, context
 
 def _starts_with_compensation(parts: _NodeChildren) -> bool:
     """Return whether a sub-process has a compensation start event, making `isForCompensation` redundant."""
-    starts = (child for child in parts.inside if child.tag == v.START_EVENT)
-    return any(start.find(v.COMPENSATION) is not None for start in starts)
+    starts = (child for child in parts.inside if child.tag == vocabulary.START_EVENT)
+    return any(start.find(vocabulary.COMPENSATION) is not None for start in starts)
 
 
 def _read_ad_hoc(attributes: Attributes, parts: _NodeChildren) -> AdHoc:
@@ -276,7 +279,7 @@ def _read_call(attributes: Attributes, settings: Settings, context: ParseContext
     """Return the called process from the Zeebe setting, or else from the standard attribute."""
     standard = attributes.text("calledElement")
     if standard is not None and standard.partition(":")[0] in attributes.xml.nsmap:  # the standard writes a QName
-        standard = v.reference(standard)
+        standard = vocabulary.reference(standard)
     if settings.call is None:
         return (
             None

@@ -12,8 +12,7 @@ from dataclasses import replace
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.collaboration import read_collaboration
 from engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
 from engine.bpmn.data import apply_data, objects_of, read_data
@@ -38,7 +37,9 @@ from engine.bpmn.vocabulary import reference
 __all__ = ["Limits", "UnreadableXml", "read"]
 
 _DEFAULT_LIMITS = Limits()
-_NOTES = tuple(map(v.bpmn, ("documentation", "textAnnotation", "association", "group", "category", "categoryValue")))
+_NOTES = tuple(
+    map(vocabulary.bpmn, ("documentation", "textAnnotation", "association", "group", "category", "categoryValue"))
+)
 _Associations = Mapping[str, list[str]]
 
 
@@ -66,13 +67,13 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     tasks_xml: list[etree._Element] = []
     has_diagram = False
     for child in root.iterchildren("*"):
-        if child.tag == v.PROCESS:
+        if child.tag == vocabulary.PROCESS:
             processes_xml.append(child)
         elif child.tag in GLOBAL_TASKS:
             tasks_xml.append(child)
-        elif child.tag == v.DIAGRAM:
+        elif child.tag == vocabulary.DIAGRAM:
             has_diagram = True
-        elif child.tag == v.COLLABORATION:
+        elif child.tag == vocabulary.COLLABORATION:
             read_collaboration(child, context)
         elif child.tag != PROPERTY and not read_root(child, roots, context):
             context.record_unread(child, child.get("id"))
@@ -105,8 +106,8 @@ def _is_non_executable(process: etree._Element) -> bool:
 def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
     id_counts: Counter[str] = Counter()
     duplicates: dict[str, etree._Element] = {}
-    for xml in root.iter(f"{{{v.BPMN}}}*"):
-        if xml.tag == v.DEFINITIONS:
+    for xml in root.iter(f"{{{vocabulary.BPMN}}}*"):
+        if xml.tag == vocabulary.DEFINITIONS:
             continue
         xml_id = xml.get("id")
         if xml_id is not None:
@@ -122,7 +123,7 @@ def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
 def _read_associations(root: etree._Element) -> _Associations:
     """Return the IDs that each element is associated with, in either direction."""
     associations: dict[str, list[str]] = {}
-    for xml in root.iter(v.ASSOCIATION):
+    for xml in root.iter(vocabulary.ASSOCIATION):
         ends = [reference(xml.get(name)) for name in ("sourceRef", "targetRef")]
         for element_id, associated_id in (ends, reversed(ends)):
             associations.setdefault(element_id, []).append(associated_id)
@@ -147,11 +148,11 @@ def _read_process(
     documentation: list[str] = []
     inside: list[etree._Element] = []
     for child in xml.iterchildren("*"):
-        if child.tag == v.DOCUMENTATION:
+        if child.tag == vocabulary.DOCUMENTATION:
             documentation.append(context.documentation_text(child, process_id))
-        elif child.tag == v.EXTENSION_ELEMENTS:
+        elif child.tag == vocabulary.EXTENSION_ELEMENTS:
             read_extensions(child, settings, None, process_id, context)
-        elif child.tag in v.SCOPE_CONTENT_TAGS:
+        elif child.tag in vocabulary.SCOPE_CONTENT_TAGS:
             inside.append(child)
         elif child.tag != SUBSCRIPTION and not read_data(child, process_id, roots.data, context):
             context.record_unread(child, child.get("id") or process_id)
@@ -196,9 +197,9 @@ def _read_contents(
     waiting = [(xml, process_id) for xml in reversed(inside)]
     while waiting:
         xml, scope = waiting.pop()
-        kind = v.NODE_KINDS.get(str(xml.tag))
+        kind = vocabulary.NODE_KINDS.get(str(xml.tag))
         if kind is None:
-            if xml.tag == v.LANE_SET:
+            if xml.tag == vocabulary.LANE_SET:
                 lanes.append(xml)
             else:
                 flows.note(xml, scope)
@@ -209,7 +210,7 @@ def _read_contents(
             continue  # the missing or duplicate ID is already reported, and its content has no unique scope
         nodes[element_id] = node
         children[scope].append(element_id)
-        if kind in v.CONTAINERS:
+        if kind in vocabulary.CONTAINERS:
             children.setdefault(element_id, [])
             waiting.extend((child, element_id) for child in reversed(node.inside))
     return nodes, flows, lanes, {scope: tuple(ids) for scope, ids in children.items()}

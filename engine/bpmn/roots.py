@@ -6,8 +6,7 @@ from dataclasses import dataclass, field, replace
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn import vocabulary as v
+from engine.bpmn import rules, vocabulary
 from engine.bpmn.data_items import DataItems
 from engine.bpmn.juel import is_juel
 from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
@@ -18,9 +17,9 @@ from engine.bpmn.xpath import xpath_to_feel
 
 # Substrings that identify FEEL and JUEL, including the URLs that Java tools write for JUEL.
 _KNOWN_LANGUAGES = ("feel", "juel", "java.sun.com/products/jsp", "java.com/products/jsp")
-_CATCH_VARIABLES = (v.saanphaen("codeVariable"), v.saanphaen("messageVariable"))
-_TIMERS = {v.bpmn(kind.value): kind for kind in TimerKind}
-_UNTIL = v.saanphaen("until")  # when a cycle ends
+_CATCH_VARIABLES = (vocabulary.saanphaen("codeVariable"), vocabulary.saanphaen("messageVariable"))
+_TIMERS = {vocabulary.bpmn(kind.value): kind for kind in TimerKind}
+_UNTIL = vocabulary.saanphaen("until")  # when a cycle ends
 
 
 @dataclass(slots=True)
@@ -39,16 +38,16 @@ class Roots:
 def read_root(xml: etree._Element, roots: Roots, context: ParseContext) -> bool:
     """Read one child of `definitions` into `roots`. Return False if it is not a root definition."""
     tag = str(xml.tag)
-    if tag in v.EVENT_DEFINITIONS:
+    if tag in vocabulary.EVENT_DEFINITIONS:
         roots.events[str(xml.get("id", ""))] = xml
         return True
-    if tag == v.MESSAGE:
+    if tag == vocabulary.MESSAGE:
         _read_message(xml, roots, context)
-    elif tag == v.SIGNAL:
+    elif tag == vocabulary.SIGNAL:
         _read_coded(xml, "name", roots.signals, context)
-    elif tag == v.ERROR:
+    elif tag == vocabulary.ERROR:
         _read_coded(xml, "errorCode", roots.errors, context)
-    elif tag == v.ESCALATION:
+    elif tag == vocabulary.ESCALATION:
         _read_coded(xml, "escalationCode", roots.escalations, context)
     else:
         return False
@@ -84,7 +83,7 @@ def find_event(
     if definition is None:
         context.report_dangling(xml, element_id, attribute, reference)
         return None
-    return read_event(definition, v.EVENT_DEFINITIONS[str(definition.tag)], roots, context, element_id)
+    return read_event(definition, vocabulary.EVENT_DEFINITIONS[str(definition.tag)], roots, context, element_id)
 
 
 def find_message(
@@ -103,7 +102,7 @@ def _read_event_with_reference(
 ) -> EventDefinition:
     xml = attributes.xml
     for child in xml.iterchildren("*"):
-        if child.tag != v.DOCUMENTATION:
+        if child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, attributes.element_id)
     if kind is EventKind.MESSAGE:
         reference = attributes.reference("messageRef")
@@ -147,22 +146,22 @@ def _read_link_ends(
     target: str | None = None
     sources: list[str] = []
     for child in xml.iterchildren("*"):
-        if child.tag == v.LINK_TARGET:
+        if child.tag == vocabulary.LINK_TARGET:
             target = _link_end(child, context, element_id) or None
-        elif child.tag == v.LINK_SOURCE:
+        elif child.tag == vocabulary.LINK_SOURCE:
             sources.append(_link_end(child, context, element_id))
-        elif child.tag != v.DOCUMENTATION:
+        elif child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, element_id)
     return target, tuple(filter(None, sources))
 
 
 def _link_end(xml: etree._Element, context: ParseContext, element_id: str | None) -> str:
     """Return the ID of a link's other end, or "" if it does not exist, so that the name is matched instead."""
-    end_id = v.reference(context.text_in(xml, element_id))
+    end_id = vocabulary.reference(context.text_in(xml, element_id))
     if not end_id or end_id in context.ids_in_file(xml):
         return end_id
     with context.descriptive_part():
-        context.report_dangling(xml, element_id, v.local(str(xml.tag)), end_id)
+        context.report_dangling(xml, element_id, vocabulary.local(str(xml.tag)), end_id)
     return ""
 
 
@@ -171,7 +170,7 @@ def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | No
     for child in xml.iterchildren("*"):
         kind = _TIMERS.get(str(child.tag))
         if kind is None:
-            if child.tag != v.DOCUMENTATION:
+            if child.tag != vocabulary.DOCUMENTATION:
                 context.record_unread(child, element_id)
             continue
         if timer is not None:
@@ -186,9 +185,9 @@ def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | No
 def _read_condition(xml: etree._Element, context: ParseContext, element_id: str | None) -> Expression | None:
     condition: Expression | None = None
     for child in xml.iterchildren("*"):
-        if child.tag == v.CONDITION:
+        if child.tag == vocabulary.CONDITION:
             condition = read_formal_expression(child, context, element_id, is_condition=True)
-        elif child.tag != v.DOCUMENTATION:
+        elif child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, element_id)
     return condition
 
@@ -254,9 +253,9 @@ def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> N
     attributes.close()
     key: Expression | None = None
     for child in xml.iterchildren("*"):
-        if child.tag == v.DOCUMENTATION:
+        if child.tag == vocabulary.DOCUMENTATION:
             continue
-        if child.tag != v.EXTENSION_ELEMENTS:
+        if child.tag != vocabulary.EXTENSION_ELEMENTS:
             context.record_unread(child, message_id)
             continue
         for setting in child.iterchildren("*"):
@@ -281,7 +280,7 @@ def _read_coded(
     attributes.name("name")
     attributes.close()
     for child in xml.iterchildren("*"):
-        if child.tag != v.DOCUMENTATION:
+        if child.tag != vocabulary.DOCUMENTATION:
             context.record_unread(child, root_id)
     if root_id is not None:
         table.setdefault(root_id, code)

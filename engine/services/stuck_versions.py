@@ -20,7 +20,7 @@ from engine.services.starting import find_called
 from engine.store import DefinitionRow
 from engine.validation import OPEN_WAYS, GateResult, called_by, executable_processes, forms_inside, is_decision
 from engine.validation.bundle import read_forms
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.stuck.findings import StuckFinding, find_stuck, with_path
 from engine.validation.stuck.steps import THROWN, ProcessSource
 from engine.validation.stuck.tables import table_expressions
@@ -61,9 +61,12 @@ def _explains(stuck: StuckFinding, warning: Problem) -> bool:
     problem = stuck.problem
     if warning.file != problem.file:
         return False
-    if problem.rule == c.CASE_MISSING.code:
-        return warning.element_id == problem.element_id and warning.rule in (problem.rule, c.DEFAULT_MISSING.code)
-    before = {step.element_id for step in problem.path} if problem.rule == c.CANNOT_END.code else set()
+    if problem.rule == structure.CASE_MISSING.code:
+        return warning.element_id == problem.element_id and warning.rule in (
+            problem.rule,
+            structure.DEFAULT_MISSING.code,
+        )
+    before = {step.element_id for step in problem.path} if problem.rule == structure.CANNOT_END.code else set()
     return warning.rule == problem.rule and warning.element_id in stuck.ahead | before
 
 
@@ -110,7 +113,7 @@ class StuckVersions:
         last = path[-1]
         if step is last:
             return replace(stuck.problem, file=file)
-        problem = c.STUCK_IN_OTHER_PROCESS.problem(
+        problem = structure.STUCK_IN_OTHER_PROCESS.problem(
             element_id=step.element_id, file=file, process=stuck.process_name, name=last.name or last.element_id
         )
         return with_path(problem, path)

@@ -12,7 +12,7 @@ from engine.bpmn.model import Definitions, Element, ElementKind, Process
 from engine.bpmn.starts import begins_alone, triggered_starts
 from engine.decisions import DecisionFiles
 from engine.problems import Problem
-from engine.validation.catalogue import bundle as c
+from engine.validation.catalogue import bundle
 from engine.validation.catalogue.refused import MISPLACED_SETTING
 
 _FORM_SUFFIXES: Final = frozenset({".form", ".json"})
@@ -38,7 +38,7 @@ def check_bundle(
     for definitions, process in executed:
         other = files.setdefault(process.id, definitions.file)
         if other != definitions.file:
-            yield c.DUPLICATE_PROCESS.problem(
+            yield bundle.DUPLICATE_PROCESS.problem(
                 element_id=process.id, file=definitions.file, line=process.line, id=process.id, other=other
             )
     uncallable_ids = {process.id for _, process in executed if not _can_be_called(process)}
@@ -47,7 +47,7 @@ def check_bundle(
             yield from _check_call(element, definitions.file, files, known)
             called = element.call.process_id.text.strip() if element.call is not None else ""
             if called in uncallable_ids:
-                yield c.CALL_WITHOUT_START.problem(
+                yield bundle.CALL_WITHOUT_START.problem(
                     element_id=element.id, file=definitions.file, line=element.line, process=called
                 )
             yield from _check_form(element, definitions.file, forms | known.forms)
@@ -63,7 +63,9 @@ def check_decisions(
         for decision in file.own():
             other = files.setdefault(decision.id, file.file)
             if other != file.file:
-                yield c.DECISION_TWICE.problem(element_id=decision.id, file=file.file, name=decision.id, other=other)
+                yield bundle.DECISION_TWICE.problem(
+                    element_id=decision.id, file=file.file, name=decision.id, other=other
+                )
     for definitions, process in executed:
         for element in process.elements.values():
             called = element.decision
@@ -72,7 +74,7 @@ def check_decisions(
             decision_id = called.decision_id.text.strip()
             deployed = called.binding != "deployment" and decision_id in known.decisions
             if decision_id not in files and not deployed:
-                yield c.UNKNOWN_DECISION.problem(
+                yield bundle.UNKNOWN_DECISION.problem(
                     element_id=element.id, file=definitions.file, line=element.line, decision=decision_id
                 )
 
@@ -90,17 +92,17 @@ def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]
             form = json.loads(data)
         except (ValueError, RecursionError) as error:
             reason = "it is nested too deeply" if isinstance(error, RecursionError) else str(error)
-            problems.append(c.FORM_JSON.problem(file=name, reason=reason))
+            problems.append(bundle.FORM_JSON.problem(file=name, reason=reason))
             continue
         if not isinstance(form, dict):
-            problems.append(c.FORM_JSON.problem(file=name, reason="it holds something else"))
+            problems.append(bundle.FORM_JSON.problem(file=name, reason="it holds something else"))
             continue
         declared_id = form.get("id")
         form_id = declared_id if isinstance(declared_id, str) and declared_id else path.stem
         forms.setdefault(form_id, form)
         other = files.setdefault(form_id, name)
         if other != name:
-            problems.append(c.DUPLICATE_FORM.problem(element_id=form_id, file=name, form=form_id, other=other))
+            problems.append(bundle.DUPLICATE_FORM.problem(element_id=form_id, file=name, form=form_id, other=other))
     return forms, problems
 
 
@@ -132,7 +134,7 @@ def _check_call(element: Element, file: str, files: Mapping[str, str], known: Kn
     process_id = call.process_id.text.strip()
     if process_id in files or (call.binding != "deployment" and process_id in known.processes):
         return
-    yield c.UNKNOWN_PROCESS.problem(element_id=element.id, file=file, line=element.line, process=process_id)
+    yield bundle.UNKNOWN_PROCESS.problem(element_id=element.id, file=file, line=element.line, process=process_id)
 
 
 def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[Problem]:
@@ -140,16 +142,16 @@ def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[
     if settings is None:
         return
     if settings.form_key:
-        yield c.FORM_KEY.problem(element_id=element.id, file=file, line=element.line, form=settings.form_key)
+        yield bundle.FORM_KEY.problem(element_id=element.id, file=file, line=element.line, form=settings.form_key)
     if settings.form_binding not in ("latest", "deployment"):
         rule = MISPLACED_SETTING
         value = f"bindingType {settings.form_binding}"
         yield rule.problem(element_id=element.id, file=file, line=element.line, name=value)
     form = (settings.form_id or "").strip()
     if form.startswith("="):
-        yield c.FORM_ID_EXPRESSION.problem(element_id=element.id, file=file, line=element.line)
+        yield bundle.FORM_ID_EXPRESSION.problem(element_id=element.id, file=file, line=element.line)
     elif form and form not in forms:
-        yield c.UNKNOWN_FORM.problem(element_id=element.id, file=file, line=element.line, form=form)
+        yield bundle.UNKNOWN_FORM.problem(element_id=element.id, file=file, line=element.line, form=form)
 
 
 def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> Iterator[Problem]:
@@ -175,6 +177,6 @@ def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> It
                 waiting.append(caller)
     cycle_ids = sorted(process_id for process_id, called in calls.items() if called)
     if cycle_ids:
-        yield c.CALL_RECURSION.problem(
+        yield bundle.CALL_RECURSION.problem(
             element_id=cycle_ids[0], file=files[cycle_ids[0]], processes=", ".join(cycle_ids)
         )

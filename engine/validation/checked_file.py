@@ -13,7 +13,7 @@ from engine.bpmn.recent_files import read_recent
 from engine.bpmn.rules import DANGLING_REFERENCE, UnreadableXml
 from engine.problems import Problem
 from engine.validation.activities import check_activities
-from engine.validation.catalogue import bundle as c
+from engine.validation.catalogue import bundle
 from engine.validation.catalogue.refused import FOREIGN_CODE, FOREIGN_SCRIPT
 from engine.validation.catalogue.settings import (
     CODE_MISSING,
@@ -84,13 +84,13 @@ def _check_processes(definitions: Definitions) -> list[Problem]:
     checked = executable or definitions.processes
     drawings = frozenset(process.id for process in definitions.processes) - {process.id for process in checked}
     if not definitions.processes:
-        report.problems.append(c.NO_PROCESS.problem(file=definitions.file))
+        report.problems.append(bundle.NO_PROCESS.problem(file=definitions.file))
     elif not executable:
-        report(c.NOT_EXECUTABLE, checked[0])
+        report(bundle.NOT_EXECUTABLE, checked[0])
     if executable:
         for process in definitions.processes:
             if not process.executable:
-                report(c.POOL_NOT_EXECUTED, process, process=process.id)
+                report(bundle.POOL_NOT_EXECUTED, process, process=process.id)
     refused: set[str] = set()
     for process in checked:
         refused |= check_whitelist(process, report)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 from engine.bpmn.vocabulary import ACTIVITIES, CONTAINERS
-from engine.validation.catalogue import scopes as c
+from engine.validation.catalogue import scopes
 from engine.validation.report import ProblemCollector
 
 _THROWING = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
@@ -27,13 +27,13 @@ def check_compensation(process: Process, report: ProblemCollector) -> None:
     for element in process.elements.values():
         if element.for_compensation and not element.triggered_by_event:
             for flow in (*element.incoming, *element.outgoing):
-                report(c.COMPENSATION_FLOW, element, flow=flow)
+                report(scopes.COMPENSATION_FLOW, element, flow=flow)
             if element.id not in handlers:
-                report(c.COMPENSATION_UNUSED, element)
+                report(scopes.COMPENSATION_UNUSED, element)
         if element.kind in CONTAINERS or element.boundary:
             _check_host(element, process, report)
         if element.id in cancelled and not any(_is_cancel_event(process.elements[event]) for event in element.boundary):
-            report(c.CANCEL_UNCAUGHT, element)
+            report(scopes.CANCEL_UNCAUGHT, element)
         for definition in element.events:
             if definition.kind is EventKind.COMPENSATE:
                 _check_compensate(element, definition, process, report)
@@ -50,9 +50,9 @@ def _check_host(host: Element, process: Process, report: ProblemCollector) -> No
         if handler.triggered_by_event and _starts_with_compensation(handler, process)
     ]
     if len(compensations) > 1:
-        report(c.COMPENSATION_DOUBLED, compensations[1], host=host.id, count=len(compensations))
+        report(scopes.COMPENSATION_DOUBLED, compensations[1], host=host.id, count=len(compensations))
     if compensations and host.for_compensation:
-        report(c.COMPENSATION_OF_UNDOING, compensations[0], host=host.id)
+        report(scopes.COMPENSATION_OF_UNDOING, compensations[0], host=host.id)
 
 
 def _check_compensate(
@@ -60,24 +60,24 @@ def _check_compensate(
 ) -> None:
     if element.kind is ElementKind.BOUNDARY_EVENT:
         for flow in element.outgoing:
-            report(c.COMPENSATION_FLOW, element, flow=flow)
+            report(scopes.COMPENSATION_FLOW, element, flow=flow)
         handler = process.elements[element.handlers[0]] if element.handlers else None
         if len(element.handlers) > 1:
-            report(c.COMPENSATION_DOUBLED, element, host=element.attached_to, count=len(element.handlers))
+            report(scopes.COMPENSATION_DOUBLED, element, host=element.attached_to, count=len(element.handlers))
         if handler is None:
             report_missing = report if element.broken_association else report.warn
-            report_missing(c.COMPENSATION_HANDLER, element, what="nothing")
+            report_missing(scopes.COMPENSATION_HANDLER, element, what="nothing")
         elif not handler.for_compensation or handler.scope != element.scope:
-            report(c.COMPENSATION_HANDLER, element, what=handler.id)
+            report(scopes.COMPENSATION_HANDLER, element, what=handler.id)
     elif element.kind is ElementKind.START_EVENT:
         parent = process.elements.get(element.scope)
         if parent is not None and parent.triggered_by_event and parent.scope == process.id:
-            report(c.COMPENSATION_SCOPE, element)
+            report(scopes.COMPENSATION_SCOPE, element)
     elif element.kind in _THROWING and definition.reference is not None:
         reason = _invalid_target_reason(process.elements.get(definition.reference), element, process)
         if reason is not None:
             add_problem = report.warn if reason == _REASON_NO_HANDLER else report
-            add_problem(c.COMPENSATION_TARGET, element, activity=definition.reference, what=reason)
+            add_problem(scopes.COMPENSATION_TARGET, element, activity=definition.reference, what=reason)
 
 
 def _invalid_target_reason(target: Element | None, thrower: Element, process: Process) -> str | None:
@@ -109,7 +109,7 @@ def _check_cancel(element: Element, process: Process, report: ProblemCollector) 
     else:
         return
     if transaction is None or transaction.kind is not ElementKind.TRANSACTION:
-        report(c.CANCEL_OUTSIDE, element)
+        report(scopes.CANCEL_OUTSIDE, element)
 
 
 def _cancelled_transaction(end: Element, process: Process) -> Element | None:

@@ -9,7 +9,7 @@ from engine.bpmn.model import Element, Mapping_, Process
 from engine.bpmn.vocabulary import WITH_DEFAULT
 from engine.feel import FeelSyntaxError, compile_expression
 from engine.feel.tree import Context, Literal, Name, Node
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.condition_cases import Choices, missed_case
 from engine.validation.report import ProblemCollector
 
@@ -34,9 +34,9 @@ def check_coverage(process: Process, forms: Forms, report: ProblemCollector) -> 
         texts = [condition.text for condition in conditions if condition is not None and condition.is_feel]
         verdict = missed_case(texts, choices)
         if verdict.missed and len(texts) == len(conditions):
-            report(c.CASE_MISSING, element, case=verdict.missed)
+            report(structure.CASE_MISSING, element, case=verdict.missed)
         elif not verdict.covered:
-            report(c.DEFAULT_MISSING, element)
+            report(structure.DEFAULT_MISSING, element)
 
 
 def _collect_choices(process: Process, forms: Forms) -> Choices:

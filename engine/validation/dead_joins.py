@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.bpmn.model import ElementKind, Process
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.dominators import Alternatives
 from engine.validation.reachability import entries_of, reached_elements
 from engine.validation.report import ProblemCollector
@@ -31,6 +31,6 @@ def check_dead_joins(process: Process, report: ProblemCollector) -> None:
             missing = [
                 flow_id for flow_id in element.incoming if process.flows[flow_id].source not in reached_with_waiting
             ]
-            report(c.JOIN_NEVER_FIRES, element, flows=", ".join(missing))
+            report(structure.JOIN_NEVER_FIRES, element, flows=", ".join(missing))
         elif flows := alternatives.exclusive_flows_into(element):
-            report(c.JOIN_NEVER_FIRES, element, flows=", ".join(flows))
+            report(structure.JOIN_NEVER_FIRES, element, flows=", ".join(flows))

@@ -7,7 +7,7 @@ from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.starts import awaited_by
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.report import ProblemCollector
 
 _AWAITED: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
@@ -21,28 +21,28 @@ _STARTING: Final = {
 def check_instantiating(element: Element, process: Process, report: ProblemCollector) -> None:
     """Report anything that prevents a receive task or event-based gateway from starting an instance."""
     for obstacle in _instantiation_obstacles(element, process):
-        report(c.INSTANTIATE, element, kind=element.kind, what=obstacle)
+        report(structure.INSTANTIATE, element, kind=element.kind, what=obstacle)
     if element.kind is not ElementKind.EVENT_BASED_GATEWAY:
         return
     kinds, events = _STARTING[element.event_gateway_type]
     for target in _targets(element, process):
         if any(definition.kind not in kinds for definition in awaited_by(target)):
             facts = {"type": element.event_gateway_type, "events": events, "target": target.id}
-            report(c.INSTANTIATE_EVENT, element, **facts)
+            report(structure.INSTANTIATE_EVENT, element, **facts)
 
 
 def check_event_gateway(gateway: Element, process: Process, report: ProblemCollector) -> None:
     """Report an event-based gateway whose type or successors are invalid."""
     targets = _targets(gateway, process)
     if gateway.event_gateway_type == "Parallel" and not gateway.instantiate:
-        report(c.PARALLEL_EVENT_GATEWAY, gateway)
+        report(structure.PARALLEL_EVENT_GATEWAY, gateway)
     if not targets:
-        report(c.EVENT_GATEWAY_FEW, gateway, count=0)
+        report(structure.EVENT_GATEWAY_FEW, gateway, count=0)
     elif len(targets) == 1:
-        report(c.EVENT_GATEWAY_SINGLE_EVENT, gateway)
+        report(structure.EVENT_GATEWAY_SINGLE_EVENT, gateway)
     receives = any(target.kind is ElementKind.RECEIVE_TASK for target in targets)
     if receives and any(target.event_kind is EventKind.MESSAGE for target in targets):
-        report(c.EVENT_GATEWAY_MIXED, gateway)
+        report(structure.EVENT_GATEWAY_MIXED, gateway)
     for target in targets:
         _check_target(gateway, target, report)
 
@@ -50,17 +50,17 @@ def check_event_gateway(gateway: Element, process: Process, report: ProblemColle
 def _check_target(gateway: Element, target: Element, report: ProblemCollector) -> None:
     awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITED
     if not awaited and target.kind is not ElementKind.RECEIVE_TASK:
-        report(c.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
+        report(structure.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
     if len(target.incoming) > 1 and gateway.instantiate:  # the event would both start and continue instances
-        report(c.INSTANTIATE, target, kind=target.kind, what="a flow into it")
+        report(structure.INSTANTIATE, target, kind=target.kind, what="a flow into it")
     elif len(target.incoming) > 1:
-        report(c.EVENT_GATEWAY_SHARED, gateway, target=target.id)
+        report(structure.EVENT_GATEWAY_SHARED, gateway, target=target.id)
     if target.boundary:
-        report(c.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="boundary events")
+        report(structure.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="boundary events")
     if target.multi_instance is not None or target.standard_loop is not None:
-        report(c.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="a repetition")
+        report(structure.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="a repetition")
     if target.inputs and target.kind is ElementKind.RECEIVE_TASK:
-        report(c.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="input mappings")
+        report(structure.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="input mappings")
 
 
 def _targets(gateway: Element, process: Process) -> list[Element]:

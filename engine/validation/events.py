@@ -8,8 +8,7 @@ from typing import Final
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Message, Process
 from engine.bpmn.starts import awaited_by, entry_gateway, triggered_starts
 from engine.bpmn.vocabulary import EVENTS
-from engine.validation.catalogue import refused, scopes
-from engine.validation.catalogue import settings as c
+from engine.validation.catalogue import refused, scopes, settings
 from engine.validation.report import ProblemCollector
 from engine.validation.timers import check_same_day, check_timers
 from engine.validation.whitelist import EventPosition, position_of
@@ -72,11 +71,11 @@ def _check_entry(
         if not name:
             continue
         if (definition.kind, name) in starts and definition.kind is not EventKind.SIGNAL:
-            report(c.DUPLICATE_START, element, name=name)
+            report(settings.DUPLICATE_START, element, name=name)
         starts[definition.kind, name] = element.id
         expression = definition.message.name if definition.message is not None else definition.name
         if is_awaited_by_instance(element, process) and expression is not None and expression.is_feel:
-            report(c.START_NAME_NOT_LITERAL, element, event=definition.kind)
+            report(settings.START_NAME_NOT_LITERAL, element, event=definition.kind)
 
 
 def _check_conversations(process: Process, report: ProblemCollector) -> None:
@@ -87,7 +86,7 @@ def _check_conversations(process: Process, report: ProblemCollector) -> None:
         for key in (mapping.target for mapping in element.keeps):
             other = start_by_key.setdefault(key, start_id)
             if other != start_id:
-                report(c.STARTS_SHARE_INSTANCE, element, element=start_id, other=other)
+                report(settings.STARTS_SHARE_INSTANCE, element, element=start_id, other=other)
 
 
 def _check_multiple_event(element: Element, position: EventPosition, report: ProblemCollector) -> None:
@@ -107,7 +106,7 @@ def check_uncaught(process: Process, report: ProblemCollector) -> None:
         thrown = element.events if element.kind is ElementKind.END_EVENT else ()
         for code in (definition.code for definition in thrown if definition.kind is EventKind.ERROR):
             if code is not None and not code.is_feel and not _is_caught(element, code.text, process):
-                report(c.ERROR_UNCAUGHT, element, code=code.text)
+                report(settings.ERROR_UNCAUGHT, element, code=code.text)
 
 
 def _is_caught(element: Element, code: str, process: Process) -> bool:
@@ -147,18 +146,18 @@ def _check_message(
     element: Element, message: Message | None, position: EventPosition, report: ProblemCollector
 ) -> None:
     if message is None:
-        report(c.MESSAGE_MISSING, element)
+        report(settings.MESSAGE_MISSING, element)
         return
     if not message.name.text.strip():
-        report(c.MESSAGE_NAME_MISSING, element, message=message.id)
+        report(settings.MESSAGE_NAME_MISSING, element, message=message.id)
         return
     if position is EventPosition.START:
         if message.name.is_feel:
-            report(c.START_NAME_NOT_LITERAL, element, event="message")
+            report(settings.START_NAME_NOT_LITERAL, element, event="message")
         if message.correlation_key is not None:
-            report(c.START_KEY_UNUSED, element, message=message.name.text)
+            report(settings.START_KEY_UNUSED, element, message=message.name.text)
     elif message.correlation_key is None and position not in _THROWING:
-        rule = c.MESSAGE_MATCHED_BY_NAME if message.by_name else c.CORRELATION_KEY_MISSING
+        rule = settings.MESSAGE_MATCHED_BY_NAME if message.by_name else settings.CORRELATION_KEY_MISSING
         report(rule, element, message=message.name.text)
 
 
@@ -166,9 +165,9 @@ def _check_signal(
     element: Element, definition: EventDefinition, position: EventPosition, report: ProblemCollector
 ) -> None:
     if definition.name is None:
-        report(c.SIGNAL_MISSING, element)
+        report(settings.SIGNAL_MISSING, element)
     elif position is EventPosition.START and definition.name.is_feel:
-        report(c.START_NAME_NOT_LITERAL, element, event="signal")
+        report(settings.START_NAME_NOT_LITERAL, element, event="signal")
 
 
 def _check_code(
@@ -177,9 +176,9 @@ def _check_code(
     event = _CODED[definition.kind]
     if definition.code is None:
         if position in _THROWING or definition.reference is not None:
-            report(c.CODE_MISSING, element, event=event)
+            report(settings.CODE_MISSING, element, event=event)
     elif definition.code.is_feel and position not in _THROWING:
-        report(c.CODE_NOT_LITERAL, element, event=event)
+        report(settings.CODE_NOT_LITERAL, element, event=event)
 
 
 def _check_handlers(host: str, handlers: Sequence[Element], report: ProblemCollector) -> None:
@@ -200,7 +199,7 @@ def _check_handlers(host: str, handlers: Sequence[Element], report: ProblemColle
             definition.message.correlation_key if definition.message is not None else None,
         )
         if trigger in caught:
-            rule = c.SIGNAL_ENDS_BOTH if definition.kind is EventKind.SIGNAL else c.DUPLICATE_HANDLER
+            rule = settings.SIGNAL_ENDS_BOTH if definition.kind is EventKind.SIGNAL else settings.DUPLICATE_HANDLER
             report(rule, handler, event=definition.kind, name=name or "all", host=host)
         caught.add(trigger)
 

@@ -11,7 +11,7 @@ from engine.bpmn.model import Element, EventKind, Expression, Process, SequenceF
 from engine.bpmn.vocabulary import FEEL_KEYWORDS
 from engine.feel import FeelSyntaxError, compile_expression
 from engine.feel.tree import UnaryRange
-from engine.validation.catalogue import settings as c
+from engine.validation.catalogue import settings as settings_rules
 from engine.validation.report import ProblemCollector
 
 
@@ -36,7 +36,7 @@ def check_expressions(process: Process, report: ProblemCollector) -> None:
             _check_expression(setting, element, report)
         for name, target in _target_variables(element):
             if not is_variable_path(target):
-                report(c.MAPPING_TARGET, element, place=name, text=target)
+                report(settings_rules.MAPPING_TARGET, element, place=name, text=target)
 
 
 def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, str, str]]:
@@ -72,17 +72,19 @@ def _check_expression(setting: ExpressionSetting, owner: Element | SequenceFlow,
         return
     text = expression.text.strip()
     if expression.language:
-        report(c.FOREIGN_LANGUAGE, owner, place=setting.name, language=expression.language, text=text)
+        report(settings_rules.FOREIGN_LANGUAGE, owner, place=setting.name, language=expression.language, text=text)
     elif not text:
         if setting.required or expression.is_feel:
-            report(c.EXPRESSION_EMPTY, owner, place=setting.name)
+            report(settings_rules.EXPRESSION_EMPTY, owner, place=setting.name)
     elif expression.is_feel:
         if _check_feel(text, setting, owner, report) and expression.written:
-            report(c.EXPRESSION_TRANSLATED, owner, place=setting.name, text=expression.written, feel=text)
+            report(settings_rules.EXPRESSION_TRANSLATED, owner, place=setting.name, text=expression.written, feel=text)
     elif is_juel(text):
-        report(c.VENDOR_EXPRESSION, owner, place=setting.name, text=text, reason=_untranslatable_reason(text))
+        report(
+            settings_rules.VENDOR_EXPRESSION, owner, place=setting.name, text=text, reason=_untranslatable_reason(text)
+        )
     elif setting.must_be_feel and _check_feel(text, setting, owner, report):
-        report(c.EXPRESSION_EXPECTED, owner, place=setting.name, text=text)
+        report(settings_rules.EXPRESSION_EXPECTED, owner, place=setting.name, text=text)
 
 
 def _check_feel(text: str, setting: ExpressionSetting, owner: Element | SequenceFlow, report: ProblemCollector) -> bool:
@@ -91,14 +93,14 @@ def _check_feel(text: str, setting: ExpressionSetting, owner: Element | Sequence
         compiled = compile_expression(text)
     except FeelSyntaxError as error:
         facts = {"place": setting.name, "reason": error.message, "position": error.position, "text": text}
-        report(c.FEEL_SYNTAX, owner, **facts)
+        report(settings_rules.FEEL_SYNTAX, owner, **facts)
         return False
     if isinstance(compiled.tree, UnaryRange):  # useless in a diagram; `=> 5` is a typo for `=x > 5`
         reason = f"Expected a value, but got {compiled.tree.sign!r}"
-        report(c.FEEL_SYNTAX, owner, place=setting.name, reason=reason, position=1, text=text)
+        report(settings_rules.FEEL_SYNTAX, owner, place=setting.name, reason=reason, position=1, text=text)
         return False
     for name in sorted(compiled.unknown_functions):  # such a call would always return null
-        report(c.FEEL_FUNCTION, owner, place=setting.name, name=name, text=text)
+        report(settings_rules.FEEL_FUNCTION, owner, place=setting.name, name=name, text=text)
     return not compiled.unknown_functions
 
 

@@ -14,7 +14,7 @@ from engine.decisions import NO_DECISIONS, DecisionFiles, read_decisions
 from engine.ports import DefinitionRule
 from engine.problems import Problem, Severity
 from engine.validation.bundle import Known, called_by, check_bundle, check_decisions, read_forms
-from engine.validation.catalogue import bundle as c
+from engine.validation.catalogue import bundle
 from engine.validation.checked_file import CheckedFile, check_file, executed_in
 from engine.validation.coverage import Forms, check_coverage
 from engine.validation.events import check_uncaught
@@ -157,14 +157,14 @@ def _truncate_problems(problems: list[Problem], limits: Limits) -> list[Problem]
         return problems
     errors = [problem for problem in problems if problem.severity is Severity.ERROR]
     warnings = [problem for problem in problems if problem.severity is not Severity.ERROR]
-    summary_rule = c.TOO_MANY_PROBLEMS if errors else c.TOO_MANY_WARNINGS
+    summary_rule = bundle.TOO_MANY_PROBLEMS if errors else bundle.TOO_MANY_WARNINGS
     first_problems = [*errors, *warnings][: limits.max_problems]
     return [*first_problems, summary_rule.problem(limit=limits.max_problems, size=len(problems))]
 
 
 def _check_file_count(files: Mapping[str, bytes], limits: Limits) -> list[Problem]:
     if not any(is_decision(name) or not is_resource(name) for name in files):
-        return [c.NO_PROCESS_FILE.problem()]
+        return [bundle.NO_PROCESS_FILE.problem()]
     if len(files) > limits.max_files:
-        return [c.TOO_MANY_FILES.problem(limit=limits.max_files, size=len(files))]
+        return [bundle.TOO_MANY_FILES.problem(limit=limits.max_files, size=len(files))]
     return []

@@ -10,7 +10,7 @@ from typing import Final
 
 from engine.bpmn.model import Element, Process, Unread
 from engine.bpmn.vocabulary import GATEWAYS
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.report import ProblemCollector
 
 _DIRECTION: Final = "gatewayDirection"
@@ -23,10 +23,10 @@ def check_gateways(process: Process, unread: Iterable[Unread], report: ProblemCo
         if element.kind not in GATEWAYS:
             continue
         if len(element.incoming) == len(element.outgoing) == 1:
-            report(c.GATEWAY_IDLE, element)
+            report(structure.GATEWAY_IDLE, element)
         elif not _matches_direction(directions.get(element.id, ""), element):
             counts = {"incoming": len(element.incoming), "outgoing": len(element.outgoing)}
-            report(c.GATEWAY_DIRECTION, element, direction=directions[element.id], **counts)
+            report(structure.GATEWAY_DIRECTION, element, direction=directions[element.id], **counts)
 
 
 def _matches_direction(direction: str, element: Element) -> bool:

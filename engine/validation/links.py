@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.bpmn.links import link_ends, link_name, link_of
 from engine.bpmn.model import Element, ElementKind, Process
-from engine.validation.catalogue import scopes as c
+from engine.validation.catalogue import scopes
 from engine.validation.report import ProblemCollector
 
 
@@ -23,11 +23,11 @@ def check_links(process: Process, report: ProblemCollector) -> None:
         is_catch = element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT
         catch_ids = catch_ids_by_event.get(element.id, [])
         if is_catch and catch_ids and element.id != catch_ids[0]:
-            report(c.LINK_DOUBLED, element, name=link_name(element), count=len(catch_ids))
+            report(scopes.LINK_DOUBLED, element, name=link_name(element), count=len(catch_ids))
         elif not catch_ids and not (is_catch and (element.scope, link_name(element)) in reported_at_throw):
             _report_unmatched(element, report)
         for flow in element.incoming if is_catch else element.outgoing:
-            report(c.LINK_FLOW, element, flow=flow)
+            report(scopes.LINK_FLOW, element, flow=flow)
 
 
 def _report_unmatched(element: Element, report: ProblemCollector) -> None:
@@ -39,6 +39,8 @@ def _report_unmatched(element: Element, report: ProblemCollector) -> None:
     if name and not references and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
         return  # nothing jumps here, which the reachability check reports
     if name or references:
-        report(c.LINK_DANGLING, element, name=f"{name} ({references})" if name and references else name or references)
+        report(
+            scopes.LINK_DANGLING, element, name=f"{name} ({references})" if name and references else name or references
+        )
     else:
-        report(c.LINK_NAME_MISSING, element)
+        report(scopes.LINK_NAME_MISSING, element)

@@ -7,7 +7,7 @@ from typing import Final
 
 from engine.bpmn.model import AdHoc, Element, EventDefinition, EventKind, MultiInstance
 from engine.bpmn.rules import WITHOUT_EFFECT
-from engine.validation.catalogue import settings as c
+from engine.validation.catalogue import settings as settings_rules
 from engine.validation.numbers import is_whole_number
 from engine.validation.report import ProblemCollector
 
@@ -18,7 +18,7 @@ def check_repetition(element: Element, report: ProblemCollector) -> None:
     """Report missing or invalid loop, multi-instance and ad-hoc output settings."""
     loop = element.standard_loop
     if loop is not None and loop.condition is None and loop.maximum is None:
-        report(c.LOOP_ENDLESS, element)
+        report(settings_rules.LOOP_ENDLESS, element)
     if element.multi_instance is not None:
         _check_multi_instance(element, report)
         _check_results(element, element.multi_instance, report)
@@ -32,30 +32,30 @@ def _check_multi_instance(element: Element, report: ProblemCollector) -> None:
     if loop is None:
         return
     if loop.input_collection is None and loop.cardinality is None:
-        report(c.MULTI_INSTANCE_SOURCE, element)
+        report(settings_rules.MULTI_INSTANCE_SOURCE, element)
     if loop.cardinality is not None and not is_whole_number(loop.cardinality, 0):
-        report(c.CARDINALITY, element, value=loop.cardinality.text)
+        report(settings_rules.CARDINALITY, element, value=loop.cardinality.text)
     if loop.input_collection is not None and loop.cardinality is not None:
-        report(c.MULTI_INSTANCE_BOTH, element)
+        report(settings_rules.MULTI_INSTANCE_BOTH, element)
     if loop.input_collection is None and loop.cardinality is not None and loop.input_element is not None:
         report(WITHOUT_EFFECT, element, name="inputElement")
 
 
 def _check_results(element: Element, settings: MultiInstance | AdHoc, report: ProblemCollector) -> None:
     if settings.output_element is None and settings.output_collection is not None:
-        report(c.MULTI_INSTANCE_PAIR, element, one="The output collection", other="an output element")
+        report(settings_rules.MULTI_INSTANCE_PAIR, element, one="The output collection", other="an output element")
     if settings.output_collection is None and settings.output_element is not None:
-        report(c.MULTI_INSTANCE_PAIR, element, one="The output element", other="an output collection")
+        report(settings_rules.MULTI_INSTANCE_PAIR, element, one="The output element", other="an output collection")
 
 
 def _check_behavior(element: Element, loop: MultiInstance, report: ProblemCollector) -> None:
     events = list(_behavior_events(loop))
     if loop.behavior != "All" and not events:
-        report(c.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)
+        report(settings_rules.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)
     for event in events:
         has_trigger_name = event.message is not None or event.name is not None or event.code is not None
         if event.kind not in _THROWN or not has_trigger_name:
-            report(c.BEHAVIOR_EVENT, element, event=event.kind)
+            report(settings_rules.BEHAVIOR_EVENT, element, event=event.kind)
 
 
 def _behavior_events(loop: MultiInstance) -> Iterator[EventDefinition]:

@@ -9,7 +9,7 @@ from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.bpmn.starts import begins_alone
 from engine.bpmn.walks import walk_from
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import structure
 from engine.validation.report import ProblemCollector
 
 
@@ -18,7 +18,7 @@ def check_reachability(process: Process, report: ProblemCollector) -> None:
     reached = reached_elements(process, joins_wait=False)
     for element in process.elements.values():
         if element.id not in reached and not _outside_the_flow(element):
-            report(c.UNREACHABLE, element)
+            report(structure.UNREACHABLE, element)
     _check_ends(process, reached, report)
 
 
@@ -80,4 +80,4 @@ def _check_ends(process: Process, reached: set[str], report: ProblemCollector) -
     for ids in process.children.values():
         stuck = [element_id for element_id in ids if element_id not in can_end and element_id in reached]
         if stuck:
-            report(c.CANNOT_END, process.elements[stuck[0]], elements=", ".join(stuck[:20]))
+            report(structure.CANNOT_END, process.elements[stuck[0]], elements=", ".join(stuck[:20]))

@@ -9,8 +9,7 @@ from engine.bpmn.links import link_of
 from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
 from engine.bpmn.starts import begins_alone
 from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, WITH_DEFAULT
-from engine.validation.catalogue import scopes
-from engine.validation.catalogue import structure as c
+from engine.validation.catalogue import scopes, structure
 from engine.validation.event_gateways import check_event_gateway, check_instantiating
 from engine.validation.report import ProblemCollector
 
@@ -26,14 +25,14 @@ def check_structure(process: Process, report: ProblemCollector) -> None:
     for element in process.elements.values():
         _check_ends(element, report)
         if not element.outgoing and _needs_outgoing_flow(element, process):
-            report(c.PATH_WITHOUT_END, element)
+            report(structure.PATH_WITHOUT_END, element)
         if element.triggered_by_event:
             _check_event_sub_process(element, report)
         if element.kind is ElementKind.BOUNDARY_EVENT:
             _check_boundary(element, process, report)
         _check_decision(element, process, report)
         if element.kind is ElementKind.COMPLEX_GATEWAY and element.activation is None and len(element.incoming) > 1:
-            report(c.ACTIVATION_MISSING, element)
+            report(structure.ACTIVATION_MISSING, element)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             check_event_gateway(element, process, report)
         if element.instantiate:
@@ -56,17 +55,17 @@ def _check_starts(process: Process, scope: str, elements: Sequence[Element], rep
             add_problem(scopes.EVENT_SUB_PROCESS_START, sub_process, count=len(starts))
         plain_starts = []
     elif sub_process is not None and not elements:
-        report(c.SUB_PROCESS_EMPTY, sub_process, scope=scope)
+        report(structure.SUB_PROCESS_EMPTY, sub_process, scope=scope)
     elif not starts and not implicit_starts and not any(element.instantiate for element in elements):
-        report(c.NO_START, sub_process or process, scope=scope)
+        report(structure.NO_START, sub_process or process, scope=scope)
     if starts and not any(element.kind is ElementKind.END_EVENT for element in elements):
-        report(c.NO_END, sub_process or process, scope=scope)
+        report(structure.NO_END, sub_process or process, scope=scope)
     if len(plain_starts) > 1 and sub_process is not None:
-        report(c.SEVERAL_STARTS, plain_starts[1], scope=scope, count=len(plain_starts))
+        report(structure.SEVERAL_STARTS, plain_starts[1], scope=scope, count=len(plain_starts))
     elif len(plain_starts) > 1:
-        report(c.SEVERAL_PLAIN_STARTS, plain_starts[1], starts=", ".join(start.id for start in plain_starts))
+        report(structure.SEVERAL_PLAIN_STARTS, plain_starts[1], starts=", ".join(start.id for start in plain_starts))
     for element in implicit_starts if not process.global_task else ():
-        report(c.IMPLICIT_START, element, scope=scope)
+        report(structure.IMPLICIT_START, element, scope=scope)
 
 
 def _check_event_sub_process(element: Element, report: ProblemCollector) -> None:
@@ -86,27 +85,31 @@ def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Pro
     for element in elements:
         ends_all = any(event.kind in (EventKind.TERMINATE, EventKind.CANCEL) for event in element.events)
         if element.kind is ElementKind.END_EVENT and element.incoming and not ends_all:
-            report(c.AD_HOC_END, element)
+            report(structure.AD_HOC_END, element)
         elif element.kind in (ElementKind.START_EVENT, ElementKind.END_EVENT):
-            report(c.AD_HOC_CONTENT, element, kind=element.kind)
+            report(structure.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
         skips_steps = any(element.incoming for element in elements)
         if skips_steps:
-            report(c.AD_HOC_EMPTY, sub_process)
+            report(structure.AD_HOC_EMPTY, sub_process)
         else:
-            report.warn(c.AD_HOC_EMPTY, sub_process)
+            report.warn(structure.AD_HOC_EMPTY, sub_process)
 
 
 def _check_ends(element: Element, report: ProblemCollector) -> None:
     if element.kind is ElementKind.START_EVENT and element.incoming:
-        report(c.START_WITH_INCOMING if element.events else c.START_PASSED, element, flow=element.incoming[0])
+        report(
+            structure.START_WITH_INCOMING if element.events else structure.START_PASSED,
+            element,
+            flow=element.incoming[0],
+        )
     if element.kind is ElementKind.END_EVENT and element.outgoing:
-        report(c.END_WITH_OUTGOING, element, flow=element.outgoing[0])
+        report(structure.END_WITH_OUTGOING, element, flow=element.outgoing[0])
     needs_outgoing = (
         element.kind in _EVENTS_WITH_OUTGOING and link_of(element) is None and not _is_compensation_boundary(element)
     )
     if needs_outgoing and not element.outgoing:
-        report(c.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
+        report(structure.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
 
 
 def _needs_outgoing_flow(element: Element, process: Process) -> bool:
@@ -124,31 +127,31 @@ def _is_compensation_boundary(element: Element) -> bool:
 def _check_boundary(element: Element, process: Process, report: ProblemCollector) -> None:
     host = process.elements.get(element.attached_to or "")
     if host is None or host.kind not in ACTIVITIES or host.scope != element.scope:
-        report(c.BOUNDARY_HOST, element, host=element.attached_to or "nothing")
+        report(structure.BOUNDARY_HOST, element, host=element.attached_to or "nothing")
     if element.incoming:
-        report(c.BOUNDARY_WITH_INCOMING, element, flow=element.incoming[0])
+        report(structure.BOUNDARY_WITH_INCOMING, element, flow=element.incoming[0])
 
 
 def _check_decision(element: Element, process: Process, report: ProblemCollector) -> None:
     default = element.default_flow
     if default is not None:
         if element.kind not in WITH_DEFAULT:
-            report(c.DEFAULT_NOT_ALLOWED, element, kind=element.kind, flow=default)
+            report(structure.DEFAULT_NOT_ALLOWED, element, kind=element.kind, flow=default)
         elif process.flows[default].source != element.id:
-            report(c.DEFAULT_NOT_OUTGOING, element, flow=default)
+            report(structure.DEFAULT_NOT_OUTGOING, element, flow=default)
     unconditional = [flow_id for flow_id in element.outgoing if process.flows[flow_id].condition is None]
     if element.kind in _DECIDING and len(element.outgoing) > 1:
         for flow_id in unconditional:
             if flow_id != default:
-                report(c.CONDITION_MISSING, process.flows[flow_id], flow=flow_id)
+                report(structure.CONDITION_MISSING, process.flows[flow_id], flow=flow_id)
 
 
 def _check_flow(flow: SequenceFlow, process: Process, report: ProblemCollector) -> None:
     source = process.elements[flow.source]
     target = process.elements[flow.target]
     if source.scope != target.scope:
-        report(c.FLOW_CROSSES, flow, source=source.scope, target=target.scope)
+        report(structure.FLOW_CROSSES, flow, source=source.scope, target=target.scope)
     if flow.condition is not None and source.kind in _IGNORES_CONDITIONS:
-        report(c.CONDITION_IGNORED, flow, kind=source.kind, flow=flow.id)
+        report(structure.CONDITION_IGNORED, flow, kind=source.kind, flow=flow.id)
     elif flow.condition is not None and source.kind in EVENTS:
-        report(c.CONDITION_NOT_ALLOWED, flow, kind=source.kind)
+        report(structure.CONDITION_NOT_ALLOWED, flow, kind=source.kind)

@@ -10,7 +10,7 @@ from typing import Final
 from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
 from engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
-from engine.validation.catalogue import settings as c
+from engine.validation.catalogue import settings
 from engine.validation.report import ProblemCollector
 from engine.validation.whitelist import EventPosition
 
@@ -123,7 +123,7 @@ def check_timers(element: Element, report: ProblemCollector) -> None:
             continue
         timer = definition.timer
         if timer is None or not timer.value.text.strip():
-            report(c.TIMER_MISSING, element)
+            report(settings.TIMER_MISSING, element)
             continue
         if timer.until is not None:
             _check_text(TimerKind.DATE, timer.until, element, report)
@@ -138,7 +138,9 @@ def check_same_day(element: Element, process: Process, report: ProblemCollector)
         return
     for timer in (definition.timer for definition in element.events):
         if timer is not None and timer.kind is TimerKind.DATE and _is_same_day(timer.value, due):
-            report(c.TIMER_BEFORE_DUE, element, host=host.id, value=timer.value.written or timer.value.text.strip())
+            report(
+                settings.TIMER_BEFORE_DUE, element, host=host.id, value=timer.value.written or timer.value.text.strip()
+            )
 
 
 def _is_same_day(timer: Expression, due: Expression) -> bool:
@@ -171,11 +173,11 @@ def _check_text(kind: TimerKind, value: Expression, element: Element, report: Pr
         # its zone also applies to the end
         moment = next((part for part in split_interval(text) if is_moment(part)), None)
         if moment is not None and read_moment(moment).tzinfo is None:
-            report(c.TIMER_WITHOUT_ZONE, element, value=moment)
+            report(settings.TIMER_WITHOUT_ZONE, element, value=moment)
     elif (zone := _unknown_zone(text)) is not None:
-        report(c.TIMER_UNKNOWN_ZONE, element, name=zone)
+        report(settings.TIMER_UNKNOWN_ZONE, element, name=zone)
     elif kind is TimerKind.CYCLE and len(text) <= _MAX_LENGTH and _CRON.fullmatch(text):
-        report(c.TIMER_CRON, element, value=text)
+        report(settings.TIMER_CRON, element, value=text)
     else:
         expected, example = _EXPECTED[kind]
-        report(c.TIMER_SYNTAX, element, expected=expected, value=text, example=example)
+        report(settings.TIMER_SYNTAX, element, expected=expected, value=text, example=example)

@@ -10,7 +10,7 @@ from engine.bpmn.model import Unread
 from engine.bpmn.rules import WITHOUT_EFFECT
 from engine.bpmn.vocabulary import BPMN, SAANPHAEN, ZEEBE, local, namespace
 from engine.problems import Problem, Rule
-from engine.validation.catalogue import refused as c
+from engine.validation.catalogue import refused as refusal_rules
 
 _URI: Final = re.compile(r"\s*([a-z][a-z0-9+.-]*://|urn:|##)", re.IGNORECASE)
 _XSI: Final = "http://www.w3.org/2001/XMLSchema-instance"
@@ -161,47 +161,56 @@ ENGINE_NAMESPACES: Final = (
 )
 
 _ELEMENT_RULES: Final[Mapping[tuple[str, str], Rule]] = {
-    (ZEEBE, "executionListeners"): c.LISTENER,
-    (ZEEBE, "taskListeners"): c.LISTENER,
-    (ZEEBE, "userTaskForm"): c.EMBEDDED_FORM,
-    (ZEEBE, "linkedResources"): c.NOT_EXECUTED,
-    (ZEEBE, "conditionalFilter"): c.NOT_EXECUTED,
-    (ZEEBE, "agentDefinition"): c.NOT_EXECUTED,
-    (BPMN, "script"): c.FOREIGN_SCRIPT,
-    (BPMN, "ioSpecification"): c.DATA_ASSOCIATION,
-    (BPMN, "dataInputAssociation"): c.DATA_ASSOCIATION,
-    (BPMN, "dataOutputAssociation"): c.DATA_ASSOCIATION,
-    (BPMN, "property"): c.DATA_ASSOCIATION,
-    (BPMN, "dataInput"): c.DATA_ASSOCIATION,
-    (BPMN, "dataOutput"): c.DATA_ASSOCIATION,
-    (BPMN, "inputSet"): c.DATA_ASSOCIATION,
-    (BPMN, "outputSet"): c.DATA_ASSOCIATION,
-    (BPMN, "loopDataInputRef"): c.DATA_ASSOCIATION,
-    (BPMN, "loopDataOutputRef"): c.DATA_ASSOCIATION,
-    (BPMN, "inputDataItem"): c.DATA_ASSOCIATION,
-    (BPMN, "outputDataItem"): c.DATA_ASSOCIATION,
-    (BPMN, "correlationKey"): c.CORRELATION,
-    (BPMN, "correlationProperty"): c.CORRELATION,
-    (BPMN, "correlationSubscription"): c.CORRELATION,
-    (BPMN, "potentialOwner"): c.RESOURCE_ROLE,
-    (BPMN, "humanPerformer"): c.RESOURCE_ROLE,
-    (BPMN, "performer"): c.RESOURCE_ROLE,
-    (BPMN, "resourceRole"): c.RESOURCE_ROLE,
+    (ZEEBE, "executionListeners"): refusal_rules.LISTENER,
+    (ZEEBE, "taskListeners"): refusal_rules.LISTENER,
+    (ZEEBE, "userTaskForm"): refusal_rules.EMBEDDED_FORM,
+    (ZEEBE, "linkedResources"): refusal_rules.NOT_EXECUTED,
+    (ZEEBE, "conditionalFilter"): refusal_rules.NOT_EXECUTED,
+    (ZEEBE, "agentDefinition"): refusal_rules.NOT_EXECUTED,
+    (BPMN, "script"): refusal_rules.FOREIGN_SCRIPT,
+    (BPMN, "ioSpecification"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "dataInputAssociation"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "dataOutputAssociation"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "property"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "dataInput"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "dataOutput"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "inputSet"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "outputSet"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "loopDataInputRef"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "loopDataOutputRef"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "inputDataItem"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "outputDataItem"): refusal_rules.DATA_ASSOCIATION,
+    (BPMN, "correlationKey"): refusal_rules.CORRELATION,
+    (BPMN, "correlationProperty"): refusal_rules.CORRELATION,
+    (BPMN, "correlationSubscription"): refusal_rules.CORRELATION,
+    (BPMN, "potentialOwner"): refusal_rules.RESOURCE_ROLE,
+    (BPMN, "humanPerformer"): refusal_rules.RESOURCE_ROLE,
+    (BPMN, "performer"): refusal_rules.RESOURCE_ROLE,
+    (BPMN, "resourceRole"): refusal_rules.RESOURCE_ROLE,
 }
 # The rules for other engines' extensions, by local name. They apply in every engine's namespace.
 _FOREIGN_RULES: Final[Mapping[str, Rule]] = {
-    **dict.fromkeys(("executionListener", "taskListener", "eventListener"), c.LISTENER),
-    **dict.fromkeys(("formData", "formProperty", "formField"), c.EMBEDDED_FORM),
+    **dict.fromkeys(("executionListener", "taskListener", "eventListener"), refusal_rules.LISTENER),
+    **dict.fromkeys(("formData", "formProperty", "formField"), refusal_rules.EMBEDDED_FORM),
     **dict.fromkeys(
-        ("resource", "script", "preScript", "postScript", "onEntry-script", "onExit-script"), c.FOREIGN_SCRIPT
+        ("resource", "script", "preScript", "postScript", "onEntry-script", "onExit-script"),
+        refusal_rules.FOREIGN_SCRIPT,
     ),
-    **dict.fromkeys(("class", "delegateExpression", "expression", "type", "field", "connector"), c.FOREIGN_CODE),
-    **dict.fromkeys(("variableMappingClass", "variableMappingDelegateExpression", "ruleFlowGroup"), c.FOREIGN_CODE),
-    **dict.fromkeys(("serviceimplementation", "serviceinterface", "serviceoperation"), c.FOREIGN_CODE),
+    **dict.fromkeys(
+        ("class", "delegateExpression", "expression", "type", "field", "connector"), refusal_rules.FOREIGN_CODE
+    ),
+    **dict.fromkeys(
+        ("variableMappingClass", "variableMappingDelegateExpression", "ruleFlowGroup"), refusal_rules.FOREIGN_CODE
+    ),
+    **dict.fromkeys(("serviceimplementation", "serviceinterface", "serviceoperation"), refusal_rules.FOREIGN_CODE),
 }
-_NAMESPACE_RULES: Final = {ZEEBE: c.MISPLACED_SETTING, SAANPHAEN: c.MISPLACED_SETTING, BPMN: c.NOT_EXECUTED}
+_NAMESPACE_RULES: Final = {
+    ZEEBE: refusal_rules.MISPLACED_SETTING,
+    SAANPHAEN: refusal_rules.MISPLACED_SETTING,
+    BPMN: refusal_rules.NOT_EXECUTED,
+}
 _ATTRIBUTE_RULES: Final[Mapping[str, Rule]] = {
-    "scriptFormat": c.FOREIGN_SCRIPT,
+    "scriptFormat": refusal_rules.FOREIGN_SCRIPT,
     "protocol": WITHOUT_EFFECT,  # the commit protocol of a transaction
 }
 
@@ -220,8 +229,10 @@ def violated_rule(unread: Unread) -> Rule | None:
     if tag_namespace == BPMN and name.startswith("signavio"):
         return None  # Signavio styling that other tools have saved in the BPMN namespace
     if tag_namespace.startswith(ENGINE_NAMESPACES):
-        return _FOREIGN_RULES.get(name, c.FOREIGN_EXTENSION)
-    return _ELEMENT_RULES.get((tag_namespace, name)) or _NAMESPACE_RULES.get(tag_namespace, c.UNKNOWN_EXTENSION)
+        return _FOREIGN_RULES.get(name, refusal_rules.FOREIGN_EXTENSION)
+    return _ELEMENT_RULES.get((tag_namespace, name)) or _NAMESPACE_RULES.get(
+        tag_namespace, refusal_rules.UNKNOWN_EXTENSION
+    )
 
 
 def check_unread(
@@ -235,7 +246,7 @@ def check_unread(
     reported_tags: set[str] = set()
     unread = tuple(unread)
     ids_with_foreign_code = {
-        entry.element_id for entry in unread if entry.attribute and violated_rule(entry) is c.FOREIGN_CODE
+        entry.element_id for entry in unread if entry.attribute and violated_rule(entry) is refusal_rules.FOREIGN_CODE
     }
     ids_with_foreign_script = {
         entry.element_id for entry in unread if entry.attribute == "scriptFormat" and violated_rule(entry) is not None
@@ -247,11 +258,15 @@ def check_unread(
             continue  # the code that receives this field is already rejected
         if entry.process in drawings and entry.process:
             continue
-        rule = violated_rule(entry) or (c.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None)
-        if rule is None or (entry.element_id in refused and rule in (c.NOT_EXECUTED, c.MISPLACED_SETTING)):
+        rule = violated_rule(entry) or (
+            refusal_rules.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None
+        )
+        if rule is None or (
+            entry.element_id in refused and rule in (refusal_rules.NOT_EXECUTED, refusal_rules.MISPLACED_SETTING)
+        ):
             continue
         tag = entry.attribute or entry.tag
-        if rule is c.UNKNOWN_EXTENSION:  # report each tag once, because such files repeat it on every shape
+        if rule is refusal_rules.UNKNOWN_EXTENSION:  # report each tag once, because such files repeat it on every shape
             if tag in reported_tags:
                 continue
             reported_tags.add(tag)
@@ -272,9 +287,9 @@ def _is_root_choreography(unread: Unread) -> bool:
 
 def _violated_attribute_rule(unread: Unread, name: str) -> Rule | None:
     if namespace(unread.tag) in (ZEEBE, SAANPHAEN) and name != "id":
-        return c.MISPLACED_SETTING
+        return refusal_rules.MISPLACED_SETTING
     if name in HARMLESS_ATTRIBUTES or unread.value.strip() in HARMLESS_VALUES.get(name, ()):
         return None
     if name == "implementation" and _URI.match(unread.value):
         return WITHOUT_EFFECT  # a URI only says how to reach a service; other settings define the work
-    return _ATTRIBUTE_RULES.get(name, c.NOT_EXECUTED)
+    return _ATTRIBUTE_RULES.get(name, refusal_rules.NOT_EXECUTED)

@@ -10,7 +10,7 @@ from typing import Final
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
-from engine.validation.catalogue import refused as c
+from engine.validation.catalogue import refused as refusal_rules
 from engine.validation.report import ProblemCollector
 
 
@@ -51,8 +51,8 @@ KINDS: Final[Mapping[ElementKind, Rule | None]] = {
 """The rule that rejects each kind of element, or None if the engine executes it."""
 
 _YES: Final = None
-_NOT: Final = c.EVENT_POSITION  # the standard has no such event there
-_SUB: Final = c.SUB_PROCESS_START
+_NOT: Final = refusal_rules.EVENT_POSITION  # the standard has no such event there
+_SUB: Final = refusal_rules.SUB_PROCESS_START
 
 
 _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {

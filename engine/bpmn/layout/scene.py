@@ -8,7 +8,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.model import Definitions
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
@@ -71,7 +71,7 @@ class Scene:
 
 def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
     """Collect the pools, lanes, artifacts and connections of a parsed file."""
-    collaboration = root.find(v.COLLABORATION)
+    collaboration = root.find(vocabulary.COLLABORATION)
     processes = [process for process in definitions.processes if process.elements] or definitions.processes
     first_process_id = processes[0].id if processes else ""
     scene = Scene(str(collaboration.get("id") or first_process_id) if collaboration is not None else first_process_id)
@@ -83,8 +83,8 @@ def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
                 scene.pools.append(Pool(xml_id, process or None))
             elif xml.tag == bpmn("messageFlow") and xml_id:
                 scene.messages.append(_read_connection(xml, xml_id))
-    for process_xml in root.iterchildren(v.PROCESS):
-        lanes = [lane for lane_set in process_xml.iterchildren(v.LANE_SET) for lane in _read_lanes(lane_set)]
+    for process_xml in root.iterchildren(vocabulary.PROCESS):
+        lanes = [lane for lane_set in process_xml.iterchildren(vocabulary.LANE_SET) for lane in _read_lanes(lane_set)]
         scene.lanes[str(process_xml.get("id") or "")] = lanes
         for xml in process_xml.iter(*_ARTIFACTS, bpmn("association"), *_DATA_ASSOCIATIONS):
             _add_to_scene(xml, scene)
@@ -92,11 +92,11 @@ def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
 
 
 def _read_lanes(lane_set: etree._Element) -> Iterator[Lane]:
-    for xml in lane_set.iterchildren(v.LANE):
+    for xml in lane_set.iterchildren(vocabulary.LANE):
         if not xml.get("id"):
             continue
-        inner = tuple(lane for child in xml.iterchildren(v.CHILD_LANE_SET) for lane in _read_lanes(child))
-        elements = tuple(text_of(node_ref) for node_ref in xml.iterchildren(v.FLOW_NODE_REF))
+        inner = tuple(lane for child in xml.iterchildren(vocabulary.CHILD_LANE_SET) for lane in _read_lanes(child))
+        elements = tuple(text_of(node_ref) for node_ref in xml.iterchildren(vocabulary.FLOW_NODE_REF))
         yield Lane(str(xml.get("id")), inner, elements)
 
 

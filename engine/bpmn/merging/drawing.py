@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.merging.parts import DRAWING_PREFIX, Parts
 
 Box = tuple[float, ...]
@@ -56,7 +56,7 @@ def fit_drawing(
         elif (
             key.startswith(DRAWING_PREFIX) and (flow := merged_parts.get(key.removeprefix(DRAWING_PREFIX))) is not None
         ):
-            ends = (DRAWING_PREFIX + v.reference(flow.get(end)) for end in ("sourceRef", "targetRef"))
+            ends = (DRAWING_PREFIX + vocabulary.reference(flow.get(end)) for end in ("sourceRef", "targetRef"))
             _move_edge(merged_parts[key], *(_shift(boxes.get(end), merged_boxes.get(end)) for end in ends))
 
 
@@ -71,7 +71,7 @@ def _read_boxes(side: Parts) -> dict[str, Box]:
 
 def _is_step(key: str, merged_parts: Mapping[str, etree._Element]) -> bool:
     element = merged_parts.get(key.removeprefix(DRAWING_PREFIX))
-    return element is not None and element.tag in v.NODE_KINDS
+    return element is not None and element.tag in vocabulary.NODE_KINDS
 
 
 def _position_new_shape(box: Box, steps: Mapping[str, Box], merged_boxes: Mapping[str, Box]) -> Box:

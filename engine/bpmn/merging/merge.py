@@ -9,7 +9,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import replace_layout
 from engine.bpmn.layout.scene import read_scene
@@ -33,7 +33,12 @@ _REFERENCES: Final = (
     "activityRef",
 )
 _LEADING_CHILD_TAGS: Final = frozenset(
-    {v.DOCUMENTATION, v.EXTENSION_ELEMENTS, v.bpmn("auditing"), v.bpmn("monitoring")}
+    {
+        vocabulary.DOCUMENTATION,
+        vocabulary.EXTENSION_ELEMENTS,
+        vocabulary.bpmn("auditing"),
+        vocabulary.bpmn("monitoring"),
+    }
 )
 
 Sides = dict[str, Parts]
@@ -121,10 +126,10 @@ def _find_broken_dependencies(sides: Sides) -> Iterator[str]:
         if key.startswith(DRAWING_PREFIX) or key not in side:
             continue
         xml = side[key].xml
-        event_definitions = (child for child in xml.iterchildren("*") if child.tag in v.EVENT_DEFINITIONS)
+        event_definitions = (child for child in xml.iterchildren("*") if child.tag in vocabulary.EVENT_DEFINITIONS)
         needed = [
             side[key].parent,
-            *(v.reference(node.get(name)) for node in (xml, *event_definitions) for name in _REFERENCES),
+            *(vocabulary.reference(node.get(name)) for node in (xml, *event_definitions) for name in _REFERENCES),
         ]
         for needed_key in needed:
             if needed_key in side and needed_key not in sides[needed_key]:
@@ -185,13 +190,13 @@ def _copy_without_child_parts(xml: etree._Element) -> etree._Element:
 
 def _update_flow_references(merged_parts: Mapping[str, etree._Element]) -> None:
     """Update each step's incoming and outgoing lists, keeping their order because flows are tried in it."""
-    flows = {key: xml for key, xml in merged_parts.items() if xml.tag == v.SEQUENCE_FLOW}
-    for tag, end in ((v.OUTGOING, "sourceRef"), (v.INCOMING, "targetRef")):
+    flows = {key: xml for key, xml in merged_parts.items() if xml.tag == vocabulary.SEQUENCE_FLOW}
+    for tag, end in ((vocabulary.OUTGOING, "sourceRef"), (vocabulary.INCOMING, "targetRef")):
         flows_by_step: dict[str, list[str]] = {}
         for key, flow in flows.items():
-            flows_by_step.setdefault(v.reference(flow.get(end)), []).append(key)
+            flows_by_step.setdefault(vocabulary.reference(flow.get(end)), []).append(key)
         for key, xml in merged_parts.items():
-            if xml.tag in v.NODE_KINDS:
+            if xml.tag in vocabulary.NODE_KINDS:
                 _set_references(xml, tag, flows_by_step.get(key, []))
 
 
@@ -207,8 +212,8 @@ def _update_lane_references(
         for lane in (my_lanes if moved else their_lanes).get(key, ()):
             steps.setdefault(lane, []).append(key)
     for key, xml in merged_parts.items():
-        if xml.tag == v.LANE:
-            _set_references(xml, v.FLOW_NODE_REF, steps.get(key, []))
+        if xml.tag == vocabulary.LANE:
+            _set_references(xml, vocabulary.FLOW_NODE_REF, steps.get(key, []))
 
 
 def _set_references(xml: etree._Element, tag: str, names: list[str]) -> None:

@@ -8,18 +8,25 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
 
 DRAWING_PREFIX: Final = "drawn:"
 """The prefix that turns the ID of a part into the key of its shape or edge."""
-LISTINGS: Final = frozenset({v.INCOMING, v.OUTGOING, v.FLOW_NODE_REF})
+LISTINGS: Final = frozenset({vocabulary.INCOMING, vocabulary.OUTGOING, vocabulary.FLOW_NODE_REF})
 """The reference lists of steps and lanes. The merge rebuilds them instead of comparing them."""
 DEFAULT_LIMITS: Final = Limits()
-_PLANE: Final = f"{{{v.BPMNDI}}}BPMNPlane"
+_PLANE: Final = f"{{{vocabulary.BPMNDI}}}BPMNPlane"
 _OTHER_PART_NAMES: Final = "participant messageFlow textAnnotation association group dataObject dataObjectReference"
-_PARTS: Final = frozenset({*v.NODE_KINDS, v.SEQUENCE_FLOW, v.LANE, *map(v.bpmn, _OTHER_PART_NAMES.split())})
+_PARTS: Final = frozenset(
+    {
+        *vocabulary.NODE_KINDS,
+        vocabulary.SEQUENCE_FLOW,
+        vocabulary.LANE,
+        *map(vocabulary.bpmn, _OTHER_PART_NAMES.split()),
+    }
+)
 _TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
 # Default attribute values, which some editors write and others omit.
 _DEFAULT_VALUES: Final = {
@@ -76,12 +83,12 @@ class Parts(dict[str, DiagramPart]):
         if key not in self:
             return None
         xml = self[key].xml
-        return " ".join((xml.get("name") or xml.findtext(v.bpmn("text")) or "").split())
+        return " ".join((xml.get("name") or xml.findtext(vocabulary.bpmn("text")) or "").split())
 
     def lanes(self) -> dict[str, list[str]]:
         """Return the IDs of the lanes that contain each step."""
         lanes_by_step: dict[str, list[str]] = {}
-        for node_ref in self.root.iter(v.FLOW_NODE_REF):
+        for node_ref in self.root.iter(vocabulary.FLOW_NODE_REF):
             lane = node_ref.getparent()
             lanes_by_step.setdefault((node_ref.text or "").strip(), []).append(
                 "" if lane is None else lane.get("id", "")
@@ -119,23 +126,26 @@ def _touches(old: Parts, new: Parts) -> Iterator[Touch]:
         if not key.startswith(DRAWING_PREFIX) and not (
             same and old.content_of(DRAWING_PREFIX + key) == new.content_of(DRAWING_PREFIX + key)
         ):
-            yield Touch(key, v.local(str(part.xml.tag)), old.name(key), new.name(key), same)
+            yield Touch(key, vocabulary.local(str(part.xml.tag)), old.name(key), new.name(key), same)
 
 
 def _is_part(xml: etree._Element, container: etree._Element) -> bool:
-    if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, v.DIAGRAM, _PLANE) or container.tag == _PLANE:
+    if (
+        xml.tag in (vocabulary.LANE_SET, vocabulary.CHILD_LANE_SET, vocabulary.DIAGRAM, _PLANE)
+        or container.tag == _PLANE
+    ):
         return True
-    return bool(xml.get("id")) and (xml.tag in _PARTS or container.tag == v.DEFINITIONS)
+    return bool(xml.get("id")) and (xml.tag in _PARTS or container.tag == vocabulary.DEFINITIONS)
 
 
 def _part_key(xml: etree._Element, parent: str) -> str:
     """Return a stable key for a part. Editors generate their own IDs for drawings and lane sets."""
-    if xml.tag in (v.LANE_SET, v.CHILD_LANE_SET, _PLANE):
+    if xml.tag in (vocabulary.LANE_SET, vocabulary.CHILD_LANE_SET, _PLANE):
         return f"{parent}/"
-    if xml.tag == v.DIAGRAM:
+    if xml.tag == vocabulary.DIAGRAM:
         return f"{DRAWING_PREFIX}/{next((plane.get('bpmnElement') for plane in xml.iterchildren(_PLANE)), '')}"
     return (
-        DRAWING_PREFIX + v.reference(xml.get("bpmnElement"))
+        DRAWING_PREFIX + vocabulary.reference(xml.get("bpmnElement"))
         if parent.startswith(DRAWING_PREFIX)
         else str(xml.get("id"))
     )
@@ -151,7 +161,7 @@ def _normalize_content(xml: etree._Element) -> tuple[object, ...]:
     )
     children = [child for child in xml.iterchildren("*") if child.tag not in LISTINGS and not _is_part(child, xml)]
     child_contents = (_normalize_content(child) for child in sorted(children, key=lambda child: str(child.tag)))
-    non_empty = [content for content in child_contents if content[0] != v.EXTENSION_ELEMENTS or content[-1]]
+    non_empty = [content for content in child_contents if content[0] != vocabulary.EXTENSION_ELEMENTS or content[-1]]
     return xml.tag, attributes, (xml.text or "").strip(), non_empty
 
 

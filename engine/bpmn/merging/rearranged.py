@@ -8,7 +8,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary as v
+from engine.bpmn import vocabulary
 from engine.bpmn.layout.additions import place_additions
 from engine.bpmn.layout.drawing import DiagramShape
 from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
@@ -50,14 +50,14 @@ def adopt_layout(
     board.drawing.edges = {key: line for key, line in original.drawing.edges.items() if key in flows}
     board.ends = {key: ends for key, ends in original.ends.items() if key in flows}
     added = {key: shapes.pop(key) for key in list(shapes) if key not in original.drawing.shapes}
-    for lane in reversed(list(root.iter(v.LANE))):
-        below = next((sibling.get("id", "") for sibling in lane.itersiblings(v.LANE)), "")
+    for lane in reversed(list(root.iter(vocabulary.LANE))):
+        below = next((sibling.get("id", "") for sibling in lane.itersiblings(vocabulary.LANE)), "")
         if below in shapes and added.pop(lane.get("id", ""), None) is not None:
             add_lane(board, lane.get("id", ""), above=below)
     lanes = {
         (entry.text or "").strip(): lane.get("id", "")
-        for lane in root.iter(v.LANE)
-        for entry in lane.iterchildren(v.FLOW_NODE_REF)
+        for lane in root.iter(vocabulary.LANE)
+        for entry in lane.iterchildren(vocabulary.FLOW_NODE_REF)
     }
     if not place_additions(board, added, flows, lanes):
         return False
@@ -70,5 +70,5 @@ def _step_shapes(side: Parts) -> dict[str, DiagramShape]:
         key: shape
         for plane in side.root.iter(PLANE)
         for key, shape in DiagramPlane.of(plane, side.root).before.shapes.items()
-        if key in side and side[key].xml.tag in v.NODE_KINDS
+        if key in side and side[key].xml.tag in vocabulary.NODE_KINDS
     }

@@ -9,8 +9,7 @@ from typing_extensions import override
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
 from engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
 from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.expressions import evaluate, explain_null, names_in, required_text
-from engine.interpreter.expressions import optional_text as evaluated_text
+from engine.interpreter.expressions import evaluate, explain_null, names_in, optional_text, required_text
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
 from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
@@ -150,7 +149,7 @@ class ListeningNode(RoutingNode):
         if message is None:
             raise StepFailed(element_id, "expression_error", "Expected a message to wait for, but there is none.")
         name = required_text(message.name, scope, context, element_id, expected="a message's name")
-        key = evaluated_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
+        key = optional_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
         key_expression = message.correlation_key
         if key is None and message.any_until is not None:
             # Accept a message with any key until this variable has a value.

@@ -22,16 +22,16 @@ from workflows.budget.project_changes import models as project_changes
 from workflows.core.calendar import models as calendar
 from workflows.data.releases import models as releases
 from workflows.data.subscriptions import models as subscriptions
-from workflows.deadlines.due_dates import models as clocks
+from workflows.deadlines.due_dates import models as due_dates
 from workflows.deadlines.overview import models as deadlines
-from workflows.deadlines.recalculation import models as recounts
+from workflows.deadlines.recalculation import models as recalculation
 from workflows.imports import models as imports
 from workflows.notifications import models as notifications
 from workflows.organization import models as organization
 from workflows.participation.invitations import models as invitations
 from workflows.participation.opinions import models as opinions
 from workflows.participation.partnerships import models as partnerships
-from workflows.plans import models as plans
+from workflows.plans import models
 from workflows.plans.content import models as content
 from workflows.plans.data_requests import models as data_requests
 from workflows.plans.seals import models as seals
@@ -44,14 +44,14 @@ MODEL_MODULES: Final = (
     processes,
     tasks,
     calendar,
-    clocks,
+    due_dates,
     content,
     deadlines,
     notifications,
     opinions,
     organization,
-    plans,
-    recounts,
+    models,
+    recalculation,
     trials,
     core,
     imports,

@@ -20,7 +20,7 @@ from web.benchmarks.baselines.content_rows import ContentBaseline
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import CpuClock, TimedAction, Timings
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.content_office import REVISED, ContentOffice
 from web.benchmarks.workloads.country import ROLES
@@ -75,13 +75,15 @@ class _Timings:
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Fill a database, serve it, and time each action alternately with its baseline."""
     usual, few, many, most, nation = run.size((150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20))
-    content = partial(plans.objects, chapters=run.size(60, 1))
+    content = partial(content_plans.objects, chapters=run.size(60, 1))
     with run.database() as url, ExitStack() as stack:
         engine = stack.enter_context(closing(open_engine(url)))
         office = ContentOffice(engine)
         last_year = office.plan(content(usual))
         office.announce(last_year)
-        office.add_national_projects([code for code in provinces() if code != plans.UNIT][: run.size(None, 2)], nation)
+        office.add_national_projects(
+            [code for code in provinces() if code != content_plans.UNIT][: run.size(None, 2)], nation
+        )
         plans_by_size = {_FEW: office.plan(content(few)), _MANY: office.plan(content(many))}
         edited_plan, largest = (
             plans_by_size.values() if run.quick else (office.plan(content(size)) for size in (usual, most))
@@ -114,7 +116,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
             timings.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), baseline_action)
-            chapter = plans.uid(Kind.SECTION, 0)
+            chapter = content_plans.uid(Kind.SECTION, 0)
             office.rewrite(plan, chapter)
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
@@ -190,7 +192,7 @@ def _measure_bulk_fix(
     """Give a location to every project of a plan in which none has one."""
     content_objects = [
         replace(node, body=replace(node.body, places=())) if isinstance(node.body, Project) else node
-        for node in plans.objects(*run.size((150, 60), (3, 1)))
+        for node in content_plans.objects(*run.size((150, 60), (3, 1)))
     ]
     for _ in range(run.size(20, 1)):
         plan = office.plan(content_objects)
@@ -211,7 +213,7 @@ def _measure_similar_names(
         name = "similar-nation"
         path = "/projects/similar"
     for iteration in range(run.size(61, 2)):
-        project_name = plans.random_project_name(person.rng)[: None if iteration % 2 else 30]
+        project_name = content_plans.random_project_name(person.rng)[: None if iteration % 2 else 30]
         if plan and iteration % 10 == 9:  # noqa: PLR2004
             person.rename(_page_path(plan, "project"))()
         search = partial(person.open, path, run.size("data-similar", ""), name=project_name)
@@ -219,7 +221,7 @@ def _measure_similar_names(
 
 
 def _page_path(plan: str, page: str) -> str:
-    project = plans.uid(Kind.PROJECT, 0)
-    chapter = plans.uid(Kind.SECTION, 0)
+    project = content_plans.uid(Kind.PROJECT, 0)
+    chapter = content_plans.uid(Kind.SECTION, 0)
     suffixes = {"list": "projects", "project": f"projects/{project}", "workspace": "content"}
     return f"/plans/{plan}/{suffixes.get(page, f'content/{chapter}')}"

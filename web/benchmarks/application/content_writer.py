@@ -12,7 +12,7 @@ import orjson
 
 from web.benchmarks.served import Browser, HttpResponse, NotServed
 from web.benchmarks.timing import TimedAction
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.grid import table_of
 from workflows.plans.content.objects.codec import dumps, plain
@@ -58,7 +58,7 @@ class ContentEditor:
     def rename(self, path: str) -> TimedAction:
         """Type another name for a project."""
         base = self.form(path)
-        return partial(self._save, path, base, {"name": plans.random_project_name(self.rng)}, '"clashes":""')
+        return partial(self._save, path, base, {"name": content_plans.random_project_name(self.rng)}, '"clashes":""')
 
     def write(self, path: str) -> TimedAction:
         """Type into a paragraph of a chapter."""
@@ -75,7 +75,10 @@ class ContentEditor:
         """Append a table of project names and amounts to a chapter."""
         base = self.form(path)
         cells = [
-            [plans.random_project_name(self.rng), *(f"{self.rng.randrange(10**7):,}" for _ in range(columns - 1))]
+            [
+                content_plans.random_project_name(self.rng),
+                *(f"{self.rng.randrange(10**7):,}" for _ in range(columns - 1)),
+            ]
             for _ in range(rows)
         ]
         table = plain(Block(id="table", kind=BlockKind.TABLE, table=table_of(cells)))
@@ -95,8 +98,8 @@ class ContentEditor:
         blocks = orjson.loads(base["blocks"])
         for block in blocks[:paragraphs]:
             old = block["runs"][0]["text"]
-            middle = f"{plans.random_text(self.rng, 30)}{self.rng.randrange(10**6)}"
-            block["runs"] = [{"text": f"{plans.random_text(self.rng, 20)}{old[20:110]}{middle}{old[150:260]}"}]
+            middle = f"{content_plans.random_text(self.rng, 30)}{self.rng.randrange(10**6)}"
+            block["runs"] = [{"text": f"{content_plans.random_text(self.rng, 20)}{old[20:110]}{middle}{old[150:260]}"}]
         return {"blocks": orjson.dumps(blocks).decode()}
 
     def _save(self, path: str, base: Mapping[str, str], changes: Mapping[str, str], expected_text: str) -> None:

@@ -25,7 +25,7 @@ from web.benchmarks.application.opinions_sorting import (
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import TimedAction, Timings
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.opinions_round import Hearings
 from web.participation.opinions.report_files import load_report_content
@@ -45,7 +45,7 @@ from workflows.plans.states import OpinionChannel
 _FILTERS: Final = (
     {"way": "paper"},
     {"sector": "civil", "disposition": "-"},
-    {"about": plans.uid(Kind.PROJECT, 0)},
+    {"about": content_plans.uid(Kind.PROJECT, 0)},
     {"group": "-"},
     {"state": "held"},
 )

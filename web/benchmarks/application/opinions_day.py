@@ -16,7 +16,7 @@ from urllib.parse import urlencode
 import lxml.html
 
 from web.benchmarks.served import Browser, NotServed
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.opinions_round import DECLINING_ANSWER
 from web.core.text.labels import SECTORS
 from workflows.participation.opinions.register import NewOpinion
@@ -41,10 +41,10 @@ def generate_opinions(count: int, projects: int, at: dt.datetime) -> list[NewOpi
         opinions.append(
             NewOpinion(
                 text=(
-                    f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {plans.random_project_name(rng)}"
-                    f" และ{plans.random_project_name(rng)}"
+                    f"ขอให้ดูแล{theme} บ้านเลขที่ {number} {content_plans.random_project_name(rng)}"
+                    f" และ{content_plans.random_project_name(rng)}"
                 ),
-                about=None if theme else plans.uid(Kind.PROJECT, project),
+                about=None if theme else content_plans.uid(Kind.PROJECT, project),
                 on_what="" if theme else f"โครงการที่ {project + 1}",
                 way=rng.choice(submission_methods),
                 sector=rng.choice(sectors),

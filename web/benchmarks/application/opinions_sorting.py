@@ -18,7 +18,7 @@ from sqlalchemy import select
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Timings
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.opinions_round import Hearings
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.classification.comparison_job import Comparer
@@ -57,7 +57,11 @@ def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
                 fragments[position] = rng.choice(("", "ก", "า", fragments[position] * 2))
         else:
             start = rng.randrange(len(demand) - 20)
-            fragments = [plans.random_project_name(rng), demand[start : start + 20], plans.random_project_name(rng)]
+            fragments = [
+                content_plans.random_project_name(rng),
+                demand[start : start + 20],
+                content_plans.random_project_name(rng),
+            ]
         opinions.append(NewOpinion(text="".join(fragments), way=OpinionChannel.PAPER, channel="list", given_at=at))
     return opinions
 

@@ -19,7 +19,7 @@ from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.served import HttpResponse, NotServed
 from web.benchmarks.timing import Timings
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.bulk import run_maintenance
 from web.benchmarks.workloads.content_office import ContentOffice
 from web.benchmarks.workloads.country import ROLES
@@ -32,7 +32,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with run.database() as url:
         with closing(open_engine(url)) as engine:
             office = ContentOffice(engine)
-            plan = f"/plans/{office.plan(plans.objects(run.size(500, 3), chapters=run.size(60, 1)))}"
+            plan = f"/plans/{office.plan(content_plans.objects(run.size(500, 3), chapters=run.size(60, 1)))}"
         run_maintenance(url)
         with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
@@ -54,7 +54,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 column = [
                     field_name
                     for field_name in cells
-                    if field_name.startswith("cell:") and field_name.endswith(f":{plans.FRAME.last_year}")
+                    if field_name.startswith("cell:") and field_name.endswith(f":{content_plans.FRAME.last_year}")
                 ]
                 timed_request("/save", f"{plan}/project-cells", cells | dict.fromkeys(column, f"{1_000_001 + turn:,}"))
                 page = timed_request(

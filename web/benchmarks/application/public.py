@@ -21,7 +21,7 @@ from web.benchmarks.application.public_sending import measure_sending
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.served import HOST, NotServed, serve_product
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.content_office import ContentOffice
 from workflows.install import open_engine
 from workflows.plans.content.objects.values import Kind
@@ -68,7 +68,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) -> list[str]:
     """Create an announced plan and a draft in consultation. Return the URL of one page of each kind."""
     office = ContentOffice(engine)
-    announced_plan, draft_plan = (office.plan(plans.objects(projects, chapters)) for _plan in range(2))
+    announced_plan, draft_plan = (office.plan(content_plans.objects(projects, chapters)) for _plan in range(2))
     office.announce(announced_plan)
     office.seal(draft_plan)
     with engine.unit_of_work() as uow:
@@ -88,10 +88,13 @@ def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) ->
                 window_closes_at=closes,
             )
         )
-    home = f"/p/{plans.UNIT}"
+    home = f"/p/{content_plans.UNIT}"
     draft = f"{home}/{draft_plan.partition('/')[0]}/1/draft"
-    topics = (f"{draft}?topic={key}" for key in (plans.uid(Kind.ISSUE, 0), plans.uid(Kind.SECTION, 0), "projects"))
-    filtered_pages = (f"{draft}?about={plans.uid(Kind.PROJECT, 0)}", f"{draft}?q={quote('ฝาย')}")
+    topics = (
+        f"{draft}?topic={key}"
+        for key in (content_plans.uid(Kind.ISSUE, 0), content_plans.uid(Kind.SECTION, 0), "projects")
+    )
+    filtered_pages = (f"{draft}?about={content_plans.uid(Kind.PROJECT, 0)}", f"{draft}?q={quote('ฝาย')}")
     opinion_form = filtered_pages[0].replace("/draft", "/say")
     return [
         home,

@@ -25,8 +25,7 @@ from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.served import SECRET, Browser, NotServed, serve_product
 from web.benchmarks.timing import percentile
-from web.benchmarks.workloads import content_plans as plans
-from web.benchmarks.workloads import installation
+from web.benchmarks.workloads import content_plans, installation
 from web.benchmarks.workloads.country_people import PASSWORD
 from web.public.form_tokens import TicketIssuer
 from workflows.organization.models import PositionAppointment
@@ -169,7 +168,7 @@ def _solve_hidden_fields(token: str, challenge: dict[str, Any]) -> dict[str, str
 
 def _sign_in_planner(site: Site) -> Browser:
     """Sign in a planner who has tasks."""
-    offices = installation.offices(plans.UNIT)
+    offices = installation.offices(content_plans.UNIT)
     site.engine.deploy([installation.DIAGRAMS / "bench-approval.bpmn", installation.DIAGRAMS / installation.FORM])
     for _task in range(_TASKS):
         site.engine.start("bench-approval", variables=offices)

@@ -280,20 +280,20 @@ def _create_helper_tables(
 
 def _statements(sql: BulkSql, scale: RecordCounts, now: dt.datetime) -> Iterator[tuple[str, str]]:
     """Yield each bulk statement with a progress label, in the order of the foreign keys."""
-    from web.benchmarks.workloads import country_statements as statements
+    from web.benchmarks.workloads import country_statements
 
     seconds = int(now.timestamp())
-    yield "runs", statements.insert_instances(sql, scale)
-    yield "runs", statements.link_plans_to_instances()
+    yield "runs", country_statements.insert_instances(sql, scale)
+    yield "runs", country_statements.link_plans_to_instances()
     sql.analyze("bpm_process_instance")
-    yield "tasks", statements.generate_completed_tasks(sql, scale, seconds)
-    yield "tasks", statements.generate_open_tasks(sql, scale, seconds)
+    yield "tasks", country_statements.generate_completed_tasks(sql, scale, seconds)
+    yield "tasks", country_statements.generate_open_tasks(sql, scale, seconds)
     yield "tasks", "CREATE UNIQUE INDEX bench_task_id ON bench_task (id)"
     sql.analyze("bench_task")
-    yield "tasks", statements.insert_tasks(sql)
-    yield "candidates", statements.insert_candidates(sql)
-    yield "steps", statements.insert_plan_steps(sql)
-    yield "due dates", statements.insert_deadlines(sql)
+    yield "tasks", country_statements.insert_tasks(sql)
+    yield "candidates", country_statements.insert_candidates(sql)
+    yield "steps", country_statements.insert_plan_steps(sql)
+    yield "due dates", country_statements.insert_deadlines(sql)
     if scale.history:
-        yield "history", statements.insert_history(sql)
-    yield "messages", statements.insert_notifications(sql, scale, seconds)
+        yield "history", country_statements.insert_history(sql)
+    yield "messages", country_statements.insert_notifications(sql, scale, seconds)

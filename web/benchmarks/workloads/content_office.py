@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import insert
 
 from engine import SYSTEM
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.country_people import populate
 from workflows.install import units_for_cycle
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
@@ -47,7 +47,7 @@ class ContentOffice:
     def plan(self, objects: Iterable[Item[Body]] = (), *, later: int = 0) -> str:
         """Create a plan with the given content and return its key. `later` shifts its period by that many years."""
         with self._engine.unit_of_work() as uow:
-            (document,) = self._open(uow, [plans.UNIT], later)
+            (document,) = self._open(uow, [content_plans.UNIT], later)
             with writing(uow, document.plan_key) as working_copy:
                 for content_object in objects:
                     working_copy.add(content_object)
@@ -63,7 +63,7 @@ class ContentOffice:
         """Remove an activity from every tenth project, and prefix that project's name with `REVISED`."""
         with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
             for index in range(first, projects, 10):
-                project, activity, *_others = working_copy.part(plans.uid(Kind.PROJECT, index)).items.values()
+                project, activity, *_others = working_copy.part(content_plans.uid(Kind.PROJECT, index)).items.values()
                 working_copy.change(project.uid, replace(project.body, name=f"{REVISED}{project.body.name}"))
                 working_copy.remove(activity.uid)
 
@@ -109,7 +109,7 @@ class ContentOffice:
                 empty_columns = dict.fromkeys(("leads", "places", "offices", "areas", "points"), "")
                 rows = [
                     {
-                        "uid": plans.uid(Kind.PROJECT, index),
+                        "uid": content_plans.uid(Kind.PROJECT, index),
                         "position": index,
                         "name": name,
                         "words": name,
@@ -117,7 +117,7 @@ class ContentOffice:
                         **empty_columns,
                     }
                     for index in range(-(-projects // len(units)))
-                    for name in [plans.random_project_name(rng)]
+                    for name in [content_plans.random_project_name(rng)]
                 ]
                 uow.session.connection().execute(insert(SealedProject), rows)
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import text
 
 from engine import Actor, Task
-from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.country import ROLES
 from web.benchmarks.workloads.country_people import populate
 from workflows.core.calendar import day_of, end_of
@@ -106,7 +106,7 @@ class Hearings:
 
     def _draft_plan(self) -> str:
         with self.engine.unit_of_work(self._holder(ROLES["ministry"])) as uow:
-            units = units_for_cycle(uow.session, [plans.UNIT], uow.now)
+            units = units_for_cycle(uow.session, [content_plans.UNIT], uow.now)
             today = day_of(uow.now)
             year = next(self._years)
             new_cycle = NewCycle(fiscal_year=year, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
@@ -115,13 +115,13 @@ class Hearings:
         for step in ("criteria_resolution", "cabinet_criteria"):
             self.do(cycle, step, "approve", meeting_no="1/2569", meeting_date=today)
         self.do(cycle, "circular", document_number="นร 1100/ว 1", document_date=today)
-        key = plan_key(cycle, plans.UNIT)
+        key = plan_key(cycle, content_plans.UNIT)
         self.do(key, "work_plan", note="แผนงาน", questions="ข้อมูล")
         self.do(key, "close_collection", comment="ปิดรับตามกำหนด")
         self.do(key, "analysis", summary="วิเคราะห์")
         self.do(key, "survey", respondents=10, summary="สำรวจ")
         with self.engine.unit_of_work(self.drafter) as uow, writing(uow, key) as working_copy:
-            for content_object in plans.objects(self._projects, 1):
+            for content_object in content_plans.objects(self._projects, 1):
                 working_copy.add(content_object)
         self.do(key, "draft", edition=1)
         return key

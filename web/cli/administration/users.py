@@ -277,7 +277,7 @@ def list_waiting() -> None:
     A delay applies to an account name, an IP address or an account's two-factor code.
     """
     from web.cli.context import open_installation
-    from web.organization.accounts.credentials import lockout as throttle
+    from web.organization.accounts.credentials import lockout
 
     with open_installation() as engine, engine.reading() as read:
         rows = [
@@ -285,9 +285,9 @@ def list_waiting() -> None:
                 row.key.partition(":")[0],
                 login or ("" if row.address else "(no such account)"),
                 row.address,
-                throttle.minutes_of(row.free_at - read.now),
+                lockout.minutes_of(row.free_at - read.now),
             )
-            for row, login in throttle.blocked_buckets(read.session, read.now)
+            for row, login in lockout.blocked_buckets(read.session, read.now)
         ]
     print_table("", ("kind", "account", "address", "minutes left"), rows, right=("minutes left",))
 
@@ -298,15 +298,15 @@ def list_waiting() -> None:
 def clear_waiting(*, login: str | None, address: str | None) -> None:
     """Clear the sign-in delay of LOGIN or an IP address."""
     from web.cli.context import open_installation
-    from web.organization.accounts.credentials import lockout as throttle
+    from web.organization.accounts.credentials import lockout
 
     if (login is None) == (address is None):
         raise click.UsageError("Expected an account name or --address, one of them.")
     with open_installation() as engine, engine.unit_of_work() as uow:
         if login is not None:
-            count = throttle.clear(uow.session, account_id=_require_account(uow.session, login).id)
+            count = lockout.clear(uow.session, account_id=_require_account(uow.session, login).id)
         else:
-            count = throttle.clear(uow.session, key=throttle.address_key(address or ""))
+            count = lockout.clear(uow.session, key=lockout.address_key(address or ""))
     print_line(
         f"{login or address} may try again at once." if count else f"{login or address} had nothing to wait for."
     )

@@ -174,14 +174,14 @@ def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings
     """Invite people in batches of one transaction each, so that an interrupted command can be run again."""
     from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.credentials.one_time_links import Purpose
-    from web.organization.accounts.invites.invitations import invite as admit_all
+    from web.organization.accounts.invites.invitations import invite as invite_people
     from web.organization.accounts.invites.link_emails import queue_link_emails
 
     admitted: list[Admission] = []
     with progress("Inviting") as report_progress:
         for start in range(0, len(people), _BATCH_SIZE):
             with engine.unit_of_work() as uow:
-                batch = admit_all(uow.session, people[start : start + _BATCH_SIZE], now=uow.now, settings=settings)
+                batch = invite_people(uow.session, people[start : start + _BATCH_SIZE], now=uow.now, settings=settings)
                 action = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
                 log_account_action(uow, [admission.person_id for admission in batch], action, by=uow.actor.id)
                 if by_mail:

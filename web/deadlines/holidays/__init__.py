@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from web.deadlines.holidays import change_history as changes  # noqa: F401 (their pages register themselves)
-from web.deadlines.holidays import edit, imports  # noqa: F401
-from web.deadlines.holidays import working_hours as hours  # noqa: F401
+from web.deadlines.holidays import (  # noqa: F401
+    change_history,
+    edit,
+    imports,
+    working_hours,
+)
 from web.deadlines.holidays.views import blueprint
 
 __all__ = ["blueprint"]

@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
-from web.deadlines.overview import calendar, country_map, due_date, exports  # noqa: F401  # they add their pages to the blueprint
-from web.deadlines.overview import on_time_rates as rates  # noqa: F401
+from web.deadlines.overview import (  # noqa: F401  # they add their pages to the blueprint
+    calendar,
+    country_map,
+    due_date,
+    exports,
+    on_time_rates,
+)
 from web.deadlines.overview.views import blueprint
 
 __all__ = ["blueprint"]

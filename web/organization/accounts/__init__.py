@@ -23,22 +23,22 @@ from web.core.text.translated_names import load_translations
 from web.core.users.current_user import Capacity, SignedIn
 from web.organization.accounts.account_log import access_by_others_query
 from web.organization.accounts.address_changes import StoredAccounts
-from web.organization.accounts.admin_views import blueprint as users
-from web.organization.accounts.authentication.forgotten_password import blueprint as forgotten
-from web.organization.accounts.authentication.provider_sign_in import blueprint as with_provider
-from web.organization.accounts.authentication.set_password import blueprint as beginning
-from web.organization.accounts.authentication.sign_in import blueprint as signing_in
+from web.organization.accounts.admin_views import blueprint as admin_blueprint
+from web.organization.accounts.authentication.forgotten_password import blueprint as forgotten_password_blueprint
+from web.organization.accounts.authentication.provider_sign_in import blueprint as provider_sign_in_blueprint
+from web.organization.accounts.authentication.set_password import blueprint as set_password_blueprint
+from web.organization.accounts.authentication.sign_in import blueprint as sign_in_blueprint
 from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.permissions_stamp import default_capacity_of, needs_second_factor, stamp_of
 from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
 from web.organization.accounts.first_working_day import upcoming_position_of
 from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.invites.views import blueprint as inviting
+from web.organization.accounts.invites.views import blueprint as invites_blueprint
 from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
-from web.organization.accounts.my_account.identities import blueprint as own_identities
-from web.organization.accounts.my_account.password import blueprint as own_password
-from web.organization.accounts.my_account.sessions import blueprint as own_sessions
-from web.organization.accounts.my_account.two_factor import blueprint as own_factor
+from web.organization.accounts.my_account.identities import blueprint as identities_blueprint
+from web.organization.accounts.my_account.password import blueprint as password_blueprint
+from web.organization.accounts.my_account.sessions import blueprint as sessions_blueprint
+from web.organization.accounts.my_account.two_factor import blueprint as two_factor_blueprint
 from web.organization.accounts.security_log import log_security_event
 from workflows.notifications.messages import prefetch_unread_count, unread_count
 from workflows.organization.positions.successions import has_moved, positions_recorded_since
@@ -52,16 +52,16 @@ log = structlog.get_logger("web.accounts")
 _STAFFING: Final = "staffing"
 """The blueprint of the pages on which users change who holds which position."""
 BLUEPRINTS = (
-    signing_in,
-    with_provider,
-    beginning,
-    forgotten,
-    own_sessions,
-    own_password,
-    own_identities,
-    own_factor,
-    inviting,
-    users,
+    sign_in_blueprint,
+    provider_sign_in_blueprint,
+    set_password_blueprint,
+    forgotten_password_blueprint,
+    sessions_blueprint,
+    password_blueprint,
+    identities_blueprint,
+    two_factor_blueprint,
+    invites_blueprint,
+    admin_blueprint,
 )
 
 

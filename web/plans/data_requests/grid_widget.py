@@ -18,7 +18,7 @@ from web.core.error_pages.field_errors import specific_error_message
 from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
 from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from web.data import labels as words
+from web.data import labels
 from web.plans.data_requests.notes import note_text
 from web.plans.data_requests.tables import tables_of
 from workflows.core.calendar import day_of
@@ -158,7 +158,7 @@ class GridWidget:
         yield from self._mark(
             state,
             {
-                key: f"{words.number_text(reply.answers[key].number)} · {note_text(note)}"
+                key: f"{labels.number_text(reply.answers[key].number)} · {note_text(note)}"
                 for key, note in unusual.items()
             },
         )

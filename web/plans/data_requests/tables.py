@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from web.data import labels as words
+from web.data import labels as request_labels
 from workflows.core.spreadsheets import ExportSheet
 from workflows.plans.data_requests.grid import GridRow
 from workflows.plans.data_requests.workbook import NOT_ASKED, period_heading
@@ -39,8 +39,8 @@ def tables_of(rows: Sequence[GridRow]) -> list[PeriodTable]:
     tables = []
     for kind, lines in kinds.items():
         periods = sorted({period for line in lines for period in line.row.periods})
-        labels = {period: words.period_label(period, kind, short=True) for period in periods}
-        tables.append(PeriodTable(words.kind_label(kind), labels, lines))
+        labels = {period: request_labels.period_label(period, kind, short=True) for period in periods}
+        tables.append(PeriodTable(request_labels.kind_label(kind), labels, lines))
     return tables
 
 
@@ -53,7 +53,7 @@ def sheets_of(tables: Sequence[PeriodTable]) -> Iterator[ExportSheet]:
                 row.code,
                 name,
                 row.measure.unit,
-                words.period_label(row.last_period, row.kind),
+                request_labels.period_label(row.last_period, row.kind),
                 row.last,
                 *(None if period in row.cells else NOT_ASKED for period in table.periods),
             ]
@@ -70,5 +70,5 @@ def _name(row: GridRow) -> str:
     if (series := row.series) is None:
         return row.measure.name
     is_own = series.area == row.measure.catalogue and not series.place
-    detail = words.dimensions_label(series.dimensions) if is_own else words.series_label(series)
+    detail = request_labels.dimensions_label(series.dimensions) if is_own else request_labels.series_label(series)
     return " · ".join(filter(None, (row.measure.name, detail)))

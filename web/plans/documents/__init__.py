@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from web.core.task_panels.registry import Panels
-from web.plans.documents import form_versions as forms  # noqa: F401
-from web.plans.documents import letterhead, letters  # noqa: F401
-from web.plans.documents import verification as check  # noqa: F401  # they add their pages to the blueprint
+from web.plans.documents import (  # noqa: F401
+    form_versions,
+    letterhead,
+    letters,
+    verification,  # they add their pages to the blueprint
+)
 from web.plans.documents.letter_page import letters_slots
 from web.plans.documents.page import waiting_slots
 from web.plans.documents.views import blueprint

@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from web.core.task_panels.registry import Panels
-from web.plans.writing import actions as acts  # noqa: F401 - Importing these modules registers their routes.
-from web.plans.writing import baselines, comments, editor, images, presence  # noqa: F401
-from web.plans.writing import member_projects as members  # noqa: F401
-from web.plans.writing import own_changes as changes  # noqa: F401
+from web.plans.writing import (  # noqa: F401
+    actions,
+    baselines,
+    comments,
+    editor,
+    images,
+    member_projects,
+    own_changes,
+    presence,
+)
 from web.plans.writing.live import views as live_views  # noqa: F401  # adds its routes
 from web.plans.writing.offices import open_parts_slots, part_slots
 from web.plans.writing.views import blueprint

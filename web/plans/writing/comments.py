@@ -17,7 +17,7 @@ from web.plans.working_copy import load_workspace
 from web.plans.writing.presence import office_share
 from web.plans.writing.views import blueprint, id_from_request
 from workflows.core.thai import shortened
-from workflows.plans.content.editing import comments as commenting
+from workflows.plans.content.editing import comments as content_comments
 from workflows.plans.content.editing.anchors import cell_anchor, figures_in, find_anchor
 from workflows.plans.content.models import ContentComment
 from workflows.plans.content.objects.kinds import Body, Section
@@ -38,16 +38,16 @@ def comments(cycle: str, unit: str) -> str:
             uid: content_object for uid, content_object in whole.items.items() if share is None or share.has(whole, uid)
         }
         query = select(ContentComment).filter_by(document_id=space.document.id)
-        query = query.where(commenting.comment_visibility(actor.groups if share else None))
+        query = query.where(content_comments.comment_visibility(actor.groups if share else None))
         if item := visible_objects.get(about):
             commented_objects = [item] if isinstance(item.body, Section) else whole.within(about)
             query = query.where(ContentComment.uid.in_([content_object.uid for content_object in commented_objects]))
         page = offset_page("page", read.session.scalar(select(func.count()).select_from(query.subquery())) or 0)
-        order = (commenting.IS_OPEN.desc(), ContentComment.id.desc())
+        order = (content_comments.IS_OPEN.desc(), ContentComment.id.desc())
         rows = read.session.scalars(query.order_by(*order).offset(page.offset).limit(PAGE_SIZE)).all()
         is_open = space.document.state not in FINAL_STATES
         owners = (
-            commenting.owners_for(read, space.document, whole, about, office_actor=actor if share else None)
+            content_comments.owners_for(read, space.document, whole, about, office_actor=actor if share else None)
             if item
             else []
         )
@@ -64,9 +64,11 @@ def comments(cycle: str, unit: str) -> str:
             titles=directory().group_titles(read.session, {owner.position for owner in owners}),
             names=directory().names_of(read.session, people),
             is_office=share is not None,
-            longest=commenting.MAX_COMMENT_LENGTH,
-            settles={row.id for row in rows if commenting.may_settle(row, space.document, actor.id, actor.groups)},
-            quote=shortened(clean_text(request.args.get("quote", "")), commenting.MAX_QUOTE_LENGTH),
+            longest=content_comments.MAX_COMMENT_LENGTH,
+            settles={
+                row.id for row in rows if content_comments.may_settle(row, space.document, actor.id, actor.groups)
+            },
+            quote=shortened(clean_text(request.args.get("quote", "")), content_comments.MAX_QUOTE_LENGTH),
             places={
                 row.id: _anchor_label(visible_objects[row.uid].body, row.anchor)
                 for row in rows
@@ -89,7 +91,9 @@ def comment(cycle: str, unit: str) -> Response:
         if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
             body = space.content.items[uid].body
             anchor = cell_anchor(body, anchor.partition("/")[0], id_from_request("row"), id_from_request("column"))
-        commenting.add_comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
+        content_comments.add_comment(
+            uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor
+        )
 
     transact(write)
     flash(_("The comment is saved, and its owner is notified."), "done")
@@ -103,7 +107,7 @@ def settle(cycle: str, unit: str) -> Response:
     comment_id = id_from_request("comment")
     answer = clean_text(request.form.get("answer", ""))
     transact(
-        lambda uow: commenting.settle_comment(
+        lambda uow: content_comments.settle_comment(
             uow, load_workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer
         )
     )

@@ -26,7 +26,7 @@ from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
 from workflows.core.money import format_baht
 from workflows.core.richtext.blocks import Block
 from workflows.core.thai import shortened
-from workflows.plans.content.history import undo as undoing
+from workflows.plans.content.history import undo as content_undo
 from workflows.plans.content.history.budgets import budget_of
 from workflows.plans.content.history.change_units import body_of
 from workflows.plans.content.history.own_changes import TouchedObject, own_steps
@@ -89,9 +89,9 @@ def undo(cycle: str, unit: str) -> Response:
     key = visible_plan_key(cycle, unit)
     first = id_from_request("first")
     last = id_from_request("last")
-    result = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
+    result = transact(lambda uow: content_undo.undo(uow, key, first, last, answer=request.form.get("answer", "")))
     return_url = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
-    if isinstance(result, undoing.UndoQuestion):
+    if isinstance(result, content_undo.UndoQuestion):
         with reading() as read:
             return make_response(
                 _render_undo_question(read, cycle, unit, result, first=first, last=last, back=return_url),
@@ -99,7 +99,7 @@ def undo(cycle: str, unit: str) -> Response:
             )
     if result and "grid" in request.form:  # the query string of the project grid
         return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
-    if isinstance(result, undoing.PartlyUndone):
+    if isinstance(result, content_undo.PartlyUndone):
         flash(_partial_undo_message(result), "due")
     elif result and "grid" in request.form:
         flash(_("The change is undone."), "done")
@@ -110,7 +110,7 @@ def undo(cycle: str, unit: str) -> Response:
     return redirect(return_url, code=303)
 
 
-def _partial_undo_message(result: undoing.PartlyUndone) -> str:
+def _partial_undo_message(result: content_undo.PartlyUndone) -> str:
     remaining = list({obstacle.uid: obstacle.item for obstacle in result.obstacles}.values())
     names = [
         f"“{shortened(name_of(content_object), 60)}”" if content_object else _("a part that is no longer here")
@@ -127,19 +127,24 @@ def _partial_undo_message(result: undoing.PartlyUndone) -> str:
     )
 
 
-def _render_undo_question(read: Reading, cycle: str, unit: str, question: undoing.UndoQuestion, **form: object) -> str:
+def _render_undo_question(
+    read: Reading, cycle: str, unit: str, question: content_undo.UndoQuestion, **form: object
+) -> str:
     space = load_workspace(read, cycle, unit, or_parts=True)
     share = office_share(read, space)
     visible_content = share.to_choose_from(space.whole) if share else space.whole
     names = directory().names_of(read.session, {person for obstacle in question.obstacles for person in obstacle.by})
     rows = [(obstacle, *_current_and_undone_text(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
-    answers = {"sparing": question.answer(undoing.KEEP_LATER), "over": question.answer(undoing.OVERWRITE_LATER)}
+    answers = {
+        "sparing": question.answer(content_undo.KEEP_LATER),
+        "over": question.answer(content_undo.OVERWRITE_LATER),
+    }
     return render_template(
         "writing/undo.html", space=space, question=question, lines=rows, names=names, ways=answers, **form
     )
 
 
-def _current_and_undone_text(content: Content, obstacle: undoing.UndoConflict) -> Sequence[str]:
+def _current_and_undone_text(content: Content, obstacle: content_undo.UndoConflict) -> Sequence[str]:
     if obstacle.budgets:
         return [_describe_budget(content, side) for side in obstacle.budgets]
     return (

@@ -16,8 +16,7 @@ from workflows.data.releases.queries import releases_showing
 from workflows.data.versions import Version, lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
-from workflows.organization.approvals.differences import ApprovalDifference
-from workflows.organization.approvals.differences import CodedValue as Cell
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.undo import UndoImport, load_undo_record
 
 if TYPE_CHECKING:
@@ -65,7 +64,7 @@ class UndoDataImport(UndoImport):
         changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
         return [
             ApprovalDifference(
-                (Cell("data_cell", f"{before.series_id}:{before.period}"),),
+                (CodedValue("data_cell", f"{before.series_id}:{before.period}"),),
                 _display_value(before),
                 _display_value(after),
             )
@@ -83,5 +82,9 @@ class UndoDataImport(UndoImport):
         decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
 
 
-def _display_value(version: Version) -> tuple[Cell]:
-    return (Cell("data_number", version.number) if version.number else Cell("data_missing", version.missing or ""),)
+def _display_value(version: Version) -> tuple[CodedValue]:
+    return (
+        CodedValue("data_number", version.number)
+        if version.number
+        else CodedValue("data_missing", version.missing or ""),
+    )

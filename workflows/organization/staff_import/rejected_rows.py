@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 
 from workflows.core import spreadsheets
 from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reader.headings import REASON_HEADINGS as HEADINGS
+from workflows.organization.staff_import.reader.headings import REASON_HEADINGS
 
 
 def is_rejected_rows_file(lines: Sequence[StaffLine]) -> bool:
     """Return whether a list is a workbook of rejected rows. Such a list is partial, so nobody is missing from it."""
-    return any(not line.cells.keys().isdisjoint(HEADINGS.values()) for line in lines)
+    return any(not line.cells.keys().isdisjoint(REASON_HEADINGS.values()) for line in lines)
 
 
 def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, language: str) -> bytes:
@@ -24,8 +24,10 @@ def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, langu
     """
     rejected = [(lines[number].cells, reasons[number]) for number in sorted(reasons)]
     headings = [
-        *dict.fromkeys(heading for cells, _reason in rejected for heading in cells if heading not in HEADINGS.values()),
-        HEADINGS[language],
+        *dict.fromkeys(
+            heading for cells, _reason in rejected for heading in cells if heading not in REASON_HEADINGS.values()
+        ),
+        REASON_HEADINGS[language],
     ]
     rows = [[*(cells.get(heading, "") for heading in headings[:-1]), reason] for cells, reason in rejected]
     return spreadsheets.as_workbook([spreadsheets.ExportSheet("Sheet", headings, rows)])

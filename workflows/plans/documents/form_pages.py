@@ -14,7 +14,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.documents.form_tables import build_table, sort_by_groups
-from workflows.plans.documents.rendering import layout as keys
+from workflows.plans.documents.rendering import layout as layout_keys
 from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, has_place_fields
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, Section
@@ -50,7 +50,7 @@ def group_projects_by_issue(wording: ContentFormatter, layout: Layout) -> Issues
     groups = []
     count = 0
     for key in sorted(issues, key=lambda key: not key):
-        ordered = enumerate(sort_by_groups(layout.get(keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
+        ordered = enumerate(sort_by_groups(layout.get(layout_keys.PROJECTS, {}), projects_by_issue[key]), count + 1)
         projects = [replace(subject, number=number(position)) for position, subject in ordered]
         groups.append((replace(issues[key], projects=[subject.item for subject in projects]), projects))
         count += len(projects)
@@ -62,12 +62,14 @@ def build_summary_sheets(wording: ContentFormatter, layout: Layout, issues: Issu
     content = wording.content
 
     def build_page(page: str, name: str, it: FieldSubject, rows: Mapping[str, Sequence[FieldSubject]]) -> Sheet:
-        table_names = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
+        table_names = (
+            table for (table,) in layout[page][layout_keys.TABLE] if rows[table] or table != layout_keys.INDICATORS
+        )
         return _build_sheet(
             layout[page], name, it, [build_table(layout[table], it, rows[table]) for table in table_names]
         )
 
-    if keys.OVERVIEW in layout:
+    if layout_keys.OVERVIEW in layout:
         whole_plan = FieldSubject(
             wording, projects=[project for issue, _projects in issues for project in issue.projects]
         )
@@ -75,25 +77,28 @@ def build_summary_sheets(wording: ContentFormatter, layout: Layout, issues: Issu
             wording, (indicator for target in wording.targets for indicator in content.parts(target.uid, Indicator))
         )
         yield build_page(
-            keys.OVERVIEW,
+            layout_keys.OVERVIEW,
             "ภาพรวม",
             whole_plan,
-            {keys.INDICATORS: indicators, keys.ISSUES: [group[0] for group in issues]},
+            {layout_keys.INDICATORS: indicators, layout_keys.ISSUES: [group[0] for group in issues]},
         )
     elif not issues:
         issues = [(FieldSubject(wording, _NO_ISSUE), [])]
     for position, (issue, projects) in enumerate(issues, 1):
         indicators = _indicators(wording, content.within(issue.item.uid) if issue.item.uid else [])
         yield build_page(
-            keys.ISSUE, f"ประเด็น {position}", issue, {keys.INDICATORS: indicators, keys.PROJECTS: projects}
+            layout_keys.ISSUE,
+            f"ประเด็น {position}",
+            issue,
+            {layout_keys.INDICATORS: indicators, layout_keys.PROJECTS: projects},
         )
 
 
 def build_brief_sheet(layout: Layout, project: FieldSubject) -> Sheet:
     """Return the form จ.1-1 of a project."""
-    page = layout[keys.BRIEF]
-    head = [[Cell(fill_text(text, project)) for text in row] for row in page[keys.HEAD]]
-    table = Table([34, 66], head, [_build_brief_row(topic, text, project) for topic, text in page[keys.ROW]])
+    page = layout[layout_keys.BRIEF]
+    head = [[Cell(fill_text(text, project)) for text in row] for row in page[layout_keys.HEAD]]
+    table = Table([34, 66], head, [_build_brief_row(topic, text, project) for topic, text in page[layout_keys.ROW]])
     return _build_sheet(page, f"{project.number}. {project.name}", project, [table])
 
 
@@ -126,18 +131,18 @@ def unreadable_amount_notes(subject: FieldSubject) -> list[str]:
 
 
 def _build_sheet(page: Section, name: str, subject: FieldSubject, tables: Sequence[Table]) -> Sheet:
-    wide = page[keys.PAPER][0][0] == keys.WIDE
-    lines = ((label, text, fill_text_or_dash(text, subject)) for label, text in page[keys.LINE])
+    wide = page[layout_keys.PAPER][0][0] == layout_keys.WIDE
+    lines = ((label, text, fill_text_or_dash(text, subject)) for label, text in page[layout_keys.LINE])
     return Sheet(
-        form=fill_text(page[keys.FORM][0][0], subject),
+        form=fill_text(page[layout_keys.FORM][0][0], subject),
         name=name,
-        title=[line for (title,) in page[keys.TITLE] for line in fill_text(title, subject).split("\n")],
+        title=[line for (title,) in page[layout_keys.TITLE] for line in fill_text(title, subject).split("\n")],
         lines=[
             (fill_text(label, subject), filled_text)
             for label, text, filled_text in lines
             if filled_text != NOTHING or _OPTIONAL_FIELD not in text
         ],
         tables=[table.fitted(wide=wide) for table in tables],
-        notes=[*unreadable_amount_notes(subject), *(fill_text(text, subject) for (text,) in page[keys.NOTE])],
+        notes=[*unreadable_amount_notes(subject), *(fill_text(text, subject) for (text,) in page[layout_keys.NOTE])],
         wide=wide,
     )

@@ -24,8 +24,7 @@ from workflows.plans.content.assignments.assign_parts import assign
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.processes.calendar_steps import CALENDAR
-from workflows.simulation.demo import data_catalogue as demo_data
-from workflows.simulation.demo import plan_book
+from workflows.simulation.demo import data_catalogue, plan_book
 from workflows.simulation.demo.action_plan import add_action_plan
 from workflows.simulation.demo.budget import add_budget_year
 from workflows.simulation.demo.history import last_year, with_claims
@@ -33,8 +32,7 @@ from workflows.simulation.demo.nation import add_national_spending, add_neighbou
 from workflows.simulation.demo.paper_reply import record_reply
 from workflows.simulation.demo.registered_plan import register_plan
 from workflows.simulation.demo.visits import add_visits
-from workflows.simulation.replay import fy2570, plan_content
-from workflows.simulation.replay import opinions as hearing
+from workflows.simulation.replay import fy2570, opinions, plan_content
 from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.empty_database import holds_work
 from workflows.simulation.replay.participation.committees import add_meeting, add_planned_meeting
@@ -209,8 +207,8 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _consultation_scenes(today)
     yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", action=add_replies)
     heard_on = [_moment(today, days) for days in range(-4, 0)]
-    yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
-    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=hearing.send_late_opinion)
+    yield from opinions.this_year(f"{CYCLE}/{opinions.UNIT}", heard_on, due=_workday(today, 4))
+    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=opinions.send_late_opinion)
 
 
 def _content_scenes(today: dt.date) -> Iterator[Writing]:
@@ -245,11 +243,11 @@ def _offer_scenes(today: dt.date) -> Iterator[Scene | Writing]:
 
 def _catalogue_scenes(today: dt.date) -> Iterator[Writing]:
     """Yield the scenes in which Lampang cites a provisional value that is revised after sealing."""
-    key = f"{CYCLE}/{demo_data.UNIT}"
-    yield Writing(at=_moment(today, -3), key=key, action=partial(demo_data.fill_catalogue, today=today))
-    yield Writing(at=_moment(today, -3), key=key, action=demo_data.link_indicators)
+    key = f"{CYCLE}/{data_catalogue.UNIT}"
+    yield Writing(at=_moment(today, -3), key=key, action=partial(data_catalogue.fill_catalogue, today=today))
+    yield Writing(at=_moment(today, -3), key=key, action=data_catalogue.link_indicators)
     yield Writing(at=_moment(today, -3), key=key, action=plan_book.write_chapters)
-    yield Writing(at=_moment(today, -1), key=key, action=partial(demo_data.revise, today=today))
+    yield Writing(at=_moment(today, -1), key=key, action=partial(data_catalogue.revise, today=today))
 
 
 def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
@@ -283,8 +281,8 @@ def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
 def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
     """Yield a province's scenes from the work plan to the survey."""
     requested_measures: dict[str, str] = {}  # filled while the scenes run, when the measures get their IDs
-    if unit == demo_data.REQUEST_UNIT:
-        prepare = partial(demo_data.prepare_request, today=today, asked=requested_measures)
+    if unit == data_catalogue.REQUEST_UNIT:
+        prepare = partial(data_catalogue.prepare_request, today=today, asked=requested_measures)
         yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", action=prepare)
     yield _scene(
         today,

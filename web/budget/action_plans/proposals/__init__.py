@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 # importing them adds their routes
-from web.budget.action_plans.proposals import evidence, proposal, views  # noqa: F401
-from web.budget.action_plans.proposals import project_picker as picking  # noqa: F401
+from web.budget.action_plans.proposals import (  # noqa: F401
+    evidence,
+    project_picker,
+    proposal,
+    views,
+)
 from web.budget.action_plans.proposals.loading import blueprint
 from web.budget.action_plans.proposals.task_page import install_panels
 

@@ -14,7 +14,7 @@ from workflows.core.errors import DomainError
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from workflows.plans.content.annual.requests import is_requested, request_of
-from workflows.plans.content.history import undo as history
+from workflows.plans.content.history import undo as content_undo
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import AMOUNTS, Money
@@ -124,7 +124,7 @@ def drop_project(uow: UnitOfWork, plan_key: str, uid: str, *, version: str | Non
 def undo(uow: UnitOfWork, plan_key: str, step: SavedStep) -> None:
     """Undo the actor's own `set_amounts` or `drop_project`, unless somebody has changed the same values since."""
     ensure_may_rank(uow, plan_key, lock=True)
-    if history.undo(uow, plan_key, step.first, step.last) is not True:
+    if content_undo.undo(uow, plan_key, step.first, step.last) is not True:
         raise RankingChanged
 
 

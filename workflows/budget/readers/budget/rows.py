@@ -21,7 +21,7 @@ from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_money, read_number
 from workflows.imports.readers.values.years import split_years
-from workflows.imports.readers.vocabulary import budget_headings as fields
+from workflows.imports.readers.vocabulary import budget_headings
 from workflows.imports.readers.vocabulary.budget_names import folded, units_named
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
@@ -50,9 +50,13 @@ class TableRows:
         self._findings = findings
         self._width = max((column.at + 1 for column in table.columns), default=0)
         self._rows = RowReader(table.sheet, findings, interpreter)
-        self._columns = {name: table.of_field(name) for name in (*fields.TABLE_KIND.fields, OF_PROVINCE)}
-        money = [column for column in table.columns if fields.is_money(column.field) and not column.is_hidden]
-        money = [column for column in money if column.is_chosen or not any(map(fields.is_other_money, column.levels))]
+        self._columns = {name: table.of_field(name) for name in (*budget_headings.TABLE_KIND.fields, OF_PROVINCE)}
+        money = [column for column in table.columns if budget_headings.is_money(column.field) and not column.is_hidden]
+        money = [
+            column
+            for column in money
+            if column.is_chosen or not any(map(budget_headings.is_other_money, column.levels))
+        ]
         figures = [column.at for column in money]
         cells = self._rows.read_rows(table, [column.at for column in table.columns if column.field], figures)
         self._cells = [self.proposals.corrected(row, figures) for row in cells]
@@ -67,7 +71,7 @@ class TableRows:
     def text(self, cells: RowCells, name: str) -> str:
         """Return the last filled cell of a field, which is the most specific one."""
         columns = reversed(self._columns[name])
-        if name == fields.CODE:  # A budget code can look like a phone number.
+        if name == budget_headings.CODE:  # A budget code can look like a phone number.
             return next((cells.texts[column] for column in columns if not is_blank_cell(cells.texts.get(column))), "")
         return next(filter(None, (self._rows.text(cells, column, name) for column in columns)), "")
 
@@ -131,7 +135,7 @@ class TableRows:
         if self.table.sheet.delimiter == "," and _THOUSANDS.fullmatch(cells.texts.get(self._width, "")):
             amounts = {}  # An amount without quotes was split at its commas.
         item_text, project, category = (
-            self.text(cells, name) for name in (fields.TEXT, fields.PROJECT, fields.CATEGORY)
+            self.text(cells, name) for name in (budget_headings.TEXT, budget_headings.PROJECT, budget_headings.CATEGORY)
         )
         text_columns = [
             column
@@ -140,8 +144,8 @@ class TableRows:
         ]
         first_text = ""
         if text_columns:
-            first_text = self._rows.text(cells, text_columns[0], fields.TEXT) or ""
-        has_items = bool(self._columns[fields.TEXT])
+            first_text = self._rows.text(cells, text_columns[0], budget_headings.TEXT) or ""
+        has_items = bool(self._columns[budget_headings.TEXT])
         text = item_text or project or category or first_text
         number = canonical(self.text(cells, NUMBER))
         number = "" if any(map(str.isalpha, number)) else number
@@ -160,9 +164,11 @@ class TableRows:
             role=self.proposals.chosen_role(cells.at.row),
         )
         if self.unit_column is not None:
-            entry.unit = self._rows.text(cells, self.unit_column, fields.UNIT) or ""
+            entry.unit = self._rows.text(cells, self.unit_column, budget_headings.UNIT) or ""
         columns = [
-            column for column in self._columns[fields.TEXT if has_items else fields.PROJECT] if column in cells.values
+            column
+            for column in self._columns[budget_headings.TEXT if has_items else budget_headings.PROJECT]
+            if column in cells.values
         ]
         raw = format_cell_value(cells.values[columns[-1]]) if columns else ""
         is_summary = not columns and not (project and category)
@@ -172,7 +178,7 @@ class TableRows:
         elif item_text and project and category and not entry.number:
             entry.role = entry.role or RowRole.DATA
             entry.may_be_subtotal = False
-        detail_fields = (fields.CODE, fields.OFFICE, fields.CATEGORY)
+        detail_fields = (budget_headings.CODE, budget_headings.OFFICE, budget_headings.CATEGORY)
         entry.details = frozenset(
             name for name in detail_fields if not cells.texts.keys().isdisjoint(self._columns[name])
         )
@@ -233,7 +239,7 @@ class TableRows:
             or [column for column in money if _column_year(column) is None]
         )
         columns = [column for column in columns if self.proposals.sample(column.at)]
-        by_category = [column for column in columns if column.field == fields.CATEGORY_MONEY]
+        by_category = [column for column in columns if column.field == budget_headings.CATEGORY_MONEY]
         if by_category[1:] and len({column.levels[:-1] for column in by_category}) == 1:
             columns = by_category
         elif columns[1:]:
@@ -251,11 +257,17 @@ class TableRows:
 
     def _find_unit_column(self) -> int | None:
         """Return the column of budget units. Other headings count only if their cells name provinces or clusters."""
-        for column in (*self._columns[fields.UNIT], *self._columns[fields.OFFICE], *self._columns[OF_PROVINCE]):
+        for column in (
+            *self._columns[budget_headings.UNIT],
+            *self._columns[budget_headings.OFFICE],
+            *self._columns[OF_PROVINCE],
+        ):
             names = {row.texts[column] for row in self._cells if column in row.texts}
             recognised_count = sum(bool(units_named(name)) for name in names)
             if names and (
-                column in self._columns[fields.UNIT] or recognised_count > 1 or 2 * recognised_count > len(names)
+                column in self._columns[budget_headings.UNIT]
+                or recognised_count > 1
+                or 2 * recognised_count > len(names)
             ):
                 return column
         return None

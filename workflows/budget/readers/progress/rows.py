@@ -18,8 +18,7 @@ from workflows.budget.readers.budget.outline import (
     subtotal_checks,
 )
 from workflows.budget.readers.budget.rows import BULLET, is_total
-from workflows.budget.readers.progress import headings as fields
-from workflows.budget.readers.progress import periods, split_rows
+from workflows.budget.readers.progress import headings, periods, split_rows
 from workflows.budget.readers.progress.extra_columns import marks_of
 from workflows.budget.readers.progress.figures import Figures
 from workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
@@ -51,7 +50,7 @@ from workflows.imports.readers.vocabulary.budget_names import category_of, units
 from workflows.plans.content.project_reader.headings import group_of
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
-_FIGURES: Final = (*fields.MONEY, fields.PROGRESS)
+_FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
 _IDENTIFYING: Final = (
     "name",
     "activity",
@@ -87,7 +86,7 @@ class TableRows:
         self._proposals = Proposals([table], interpreter)
         self._rows = RowReader(table.sheet, findings, interpreter)
         self._marks = marks_of(table)
-        self._columns = {name: table.of_field(name) for name in fields.TABLE_KIND.fields}
+        self._columns = {name: table.of_field(name) for name in headings.TABLE_KIND.fields}
         month_columns = [
             column.at for column in table.columns if column.field == "month" and not _REPORT_DATE.search(column.heading)
         ]
@@ -98,9 +97,9 @@ class TableRows:
         self._width = max((column.at + 1 for column in table.columns), default=0)
         used_columns = [column for columns in self._columns.values() for column in columns]
         cells = self._rows.read_rows(table, used_columns, [*self._numeric, *self._columns["code"]])
-        if satang_columns := [column for column in self._columns[fields.SATANG_PART] if column - 1 in self._numeric]:
+        if satang_columns := [column for column in self._columns[headings.SATANG_PART] if column - 1 in self._numeric]:
             cells = [split_rows.with_satang(row, satang_columns) for row in cells]
-        self._obstacles = {column.at for column in table.columns if fields.OBSTACLES.search(column.heading)}
+        self._obstacles = {column.at for column in table.columns if headings.OBSTACLES.search(column.heading)}
         self._cells = [self._proposals.corrected(row, self._numeric) for row in self._join_split_rows(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
         self._month_first = month_first_columns(
@@ -110,7 +109,7 @@ class TableRows:
         months = [date_range.last for row in self._cells if month_columns and (date_range := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {last_day.year for last_day in months if last_day.month < FIRST_FISCAL_MONTH}
-        period = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, target_year)
+        period = periods.table_period(self._proposals, self._figures.columns[headings.PAID], years, target_year)
         self._year, self._day, self._stated_month = period
         self._has_years = self._year in years
 
@@ -157,9 +156,9 @@ class TableRows:
         paid_columns = {
             column.at: "สะสม" in column.heading
             for column in self._proposals.table.columns
-            if column.field == fields.PAID
+            if column.field == headings.PAID
         }
-        result_columns = set(self._numeric) - set(columns[fields.ALLOTTED])
+        result_columns = set(self._numeric) - set(columns[headings.ALLOTTED])
         name_columns = [*columns["name"], *columns["activity"]]
         other_columns = {*self._numeric, *columns["code"], *columns["mark"]} - set(paid_columns)
         payments = split_rows.payment_rows(rows, name_columns, paid_columns, other_columns)
@@ -234,7 +233,7 @@ class TableRows:
         )
 
     def _has_figures(self, cells: RowCells) -> bool:
-        columns = (column for column in self._numeric if column not in self._columns[fields.ALLOTTED])
+        columns = (column for column in self._numeric if column not in self._columns[headings.ALLOTTED])
         return not all(is_blank_cell(cells.values.get(column)) for column in columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
@@ -253,7 +252,7 @@ class TableRows:
         if bullet := BULLET.match(text):
             number = number or canonical(bullet[1])
             text = text[bullet.end() :]
-        amount_field = fields.ALLOTTED if self._figures.columns[fields.ALLOTTED] else fields.PAID
+        amount_field = headings.ALLOTTED if self._figures.columns[headings.ALLOTTED] else headings.PAID
         entry = OutlineEntry(
             cells=cells,
             text=text,
@@ -262,7 +261,7 @@ class TableRows:
             level=level_of(text),
             role=self._proposals.chosen_role(cells.at.row),
         )
-        entry.other_amounts = [self._figures.amount(cells, fields.PAID)]
+        entry.other_amounts = [self._figures.amount(cells, headings.PAID)]
         entry.details = frozenset(field for field in _DETAILS if self._is_filled(cells, field))
         entry.may_be_subtotal = not self._text(cells, "mark")
         is_listed = bool(number or code) and bool(name or activity)
@@ -319,7 +318,7 @@ class TableRows:
             children_lack_figures = not any(
                 child.children or self._has_figures(child.cells) for child in entry.children
             )
-            if is_project and children_lack_figures and self._amounts(entry.cells, fields.PAID):
+            if is_project and children_lack_figures and self._amounts(entry.cells, headings.PAID):
                 entry.role = RowRole.DATA
                 for child in entry.children:
                     child.role = RowRole.NOTE
@@ -350,8 +349,8 @@ class TableRows:
         below: Counter[OutlineEntry | None] = Counter()
         rows = []
         for entry in reversed(entries):
-            amounts = self._amounts(entry.cells, fields.PAID)
-            if entry.role is RowRole.HEADING and not (below[entry] and self._figures.columns[fields.ALLOTTED]):
+            amounts = self._amounts(entry.cells, headings.PAID)
+            if entry.role is RowRole.HEADING and not (below[entry] and self._figures.columns[headings.ALLOTTED]):
                 amounts = {}
             rows.append(replace(entry, amounts=amounts, below=below[entry]))
             below[entry.parent] += sum(amounts.values()) if amounts else below[entry]
@@ -379,10 +378,10 @@ class TableRows:
         }
         note, remark, obstacles = self._notes(cells) or self._notes(project.cells) or ("", "", None)
         figures.report_unreadable(cells)
-        money = {field: figures.amount(cells, field) for field in fields.MONEY}
-        is_standby = bool(money[fields.STANDBY]) and not money[fields.ALLOTTED]
-        if figures.columns[fields.PAID] and (money[fields.PAID] or 0) > (money[fields.ALLOTTED] or 0) > 0:
-            self._proposals.offer_correction(cells, figures.columns[fields.PAID][-1].at)
+        money = {field: figures.amount(cells, field) for field in headings.MONEY}
+        is_standby = bool(money[headings.STANDBY]) and not money[headings.ALLOTTED]
+        if figures.columns[headings.PAID] and (money[headings.PAID] or 0) > (money[headings.ALLOTTED] or 0) > 0:
+            self._proposals.offer_correction(cells, figures.columns[headings.PAID][-1].at)
         row_year = self._year_of(cells) if self._has_years else None
         year = row_year or self._year
         progress = figures.progress(cells)
@@ -402,10 +401,10 @@ class TableRows:
             obstacles=obstacles,
             remark=remark,
             month=self._stated_month,
-            allotted=money[fields.STANDBY if is_standby else fields.ALLOTTED],
-            committed=money[fields.ORDERS if figures.columns[fields.ORDERS] else fields.COMMITTED],
+            allotted=money[headings.STANDBY if is_standby else headings.ALLOTTED],
+            committed=money[headings.ORDERS if figures.columns[headings.ORDERS] else headings.COMMITTED],
             includes_paid=figures.includes_paid,
-            paid=sum_known_amounts(money[fields.PAID], money[fields.ON_BEHALF]),
+            paid=sum_known_amounts(money[headings.PAID], money[headings.ON_BEHALF]),
             progress=figures.progress(project.cells) if progress is None else progress,
             expected_end=self._expected_end(cells) or self._expected_end(project.cells),
             rank=project_marks["rank"],

@@ -42,7 +42,7 @@ from workflows.imports.readers.values.office_headings import (
 from workflows.imports.readers.values.periods import is_dash, is_open_ended, read_period
 from workflows.imports.readers.values.person_names import is_vacant, people_in, split_name, split_position
 from workflows.imports.readers.values.position_levels import with_level
-from workflows.organization.staff_import.reader import headings as heads
+from workflows.organization.staff_import.reader import headings as known_headings
 from workflows.organization.staff_import.reader.records import StaffLine
 
 _CONTINUATION: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
@@ -63,7 +63,11 @@ class PeopleReader:
     """Reads the lines of one table, and collects the findings about them."""
 
     def __init__(self, table: SheetTable, tally: RowTally) -> None:
-        date_columns = [index for field in (heads.START, heads.END, heads.PERIOD) for index in table.of_field(field)]
+        date_columns = [
+            index
+            for field in (known_headings.START, known_headings.END, known_headings.PERIOD)
+            for index in table.of_field(field)
+        ]
         table = with_restored_dates(table, date_columns, tally.interpreter)
         left_out, findings = find_skipped_columns(table)
         self._left_out = left_out | set(table.sheet.hidden_columns)
@@ -72,21 +76,29 @@ class PeopleReader:
         self._sheet = table.sheet
         self._tally = tally
         self._fields = {
-            column.field: table.of_field(column.field) for column in table.columns if column.field in heads.HEADINGS
+            column.field: table.of_field(column.field)
+            for column in table.columns
+            if column.field in known_headings.HEADINGS
         }
         self._field_at = {index: field for field, columns in self._fields.items() for index in columns}
         self._ticks = {
-            field: tick_columns for tick, field in heads.TICKED.items() if (tick_columns := table.of_field(tick))
+            field: tick_columns
+            for tick, field in known_headings.TICKED.items()
+            if (tick_columns := table.of_field(tick))
         }
         self._name_columns = {
-            index for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for index in self._columns_of(field)
+            index
+            for field in (known_headings.NAME, known_headings.FIRST, known_headings.NAME_POSITION)
+            for index in self._columns_of(field)
         }
         self._headings = {column.at: column.heading for column in table.columns}
         for field, columns in self._fields.items():
             unclear_columns = (
-                index for index in columns if heads.field_of(plain_heading(self._headings.get(index, ""))) != field
+                index
+                for index in columns
+                if known_headings.field_of(plain_heading(self._headings.get(index, ""))) != field
             )
-            self._headings |= dict.fromkeys(unclear_columns, heads.HEADINGS[field])
+            self._headings |= dict.fromkeys(unclear_columns, known_headings.HEADINGS[field])
         self._merged_values = filled_down(table.sheet)
         self._dittos = Dittos()
         # Positions, offices and dates repeat in most rows.
@@ -118,11 +130,14 @@ class PeopleReader:
         guess = sheet_office(self._sheet.name or "")
         if not guess or not lines or self._has_office_column() or any(line.unit for line in lines):
             return lines
-        office = ask_context(self._tally.interpreter, self._table, heads.UNIT, guess, "sheet_office")
+        office = ask_context(self._tally.interpreter, self._table, known_headings.UNIT, guess, "sheet_office")
         return [replace(line, unit=office or None) for line in lines]
 
     def _has_office_column(self) -> bool:
-        return bool(self._columns_of(heads.UNIT) or self._columns_of(heads.POSITION_UNIT)) or heads.UNIT in self._ticks
+        return (
+            bool(self._columns_of(known_headings.UNIT) or self._columns_of(known_headings.POSITION_UNIT))
+            or known_headings.UNIT in self._ticks
+        )
 
     def _records(self) -> list[SheetRow | str]:
         """Return one row for each record, and between them the offices that group headings name."""
@@ -146,7 +161,10 @@ class PeopleReader:
             elif (
                 is_signed
                 or is_note(cell_texts)
-                or all(index in self._columns_of(heads.NUMBER) and is_running_number(texts[index]) for index in texts)
+                or all(
+                    index in self._columns_of(known_headings.NUMBER) and is_running_number(texts[index])
+                    for index in texts
+                )
             ):
                 role = RowRole.NOTE
             elif row.number == next_number and (joined_row := self._join_to_previous(records[-1], row, texts)):
@@ -162,21 +180,25 @@ class PeopleReader:
                 next_number = row.number + 1
             elif role is RowRole.HEADING:
                 heading = heading or " ".join(cell_texts)
-                if (is_office(heading) or not self._columns_of(heads.UNIT)) and (office := heading_office(heading)):
+                if (is_office(heading) or not self._columns_of(known_headings.UNIT)) and (
+                    office := heading_office(heading)
+                ):
                     records.append(self._without_numbers(RowLocation(self._sheet.name, row.number), "unit", office))
         return records
 
     def _heading(self, row: SheetRow, texts: Mapping[int, str], *, follows_person: bool) -> str | None:
         """Return a row's text if the row is a group heading, rather than another position of the person above."""
-        heading = group_heading(texts, self._name_columns, self._columns_of(heads.NUMBER))
+        heading = group_heading(texts, self._name_columns, self._columns_of(known_headings.NUMBER))
         if heading is None or any((row.number, index) in self._merged_values for index in self._name_columns):
             return None
-        is_position = follows_person and any(index and index in texts for index in self._columns_of(heads.POSITION))
+        is_position = follows_person and any(
+            index and index in texts for index in self._columns_of(known_headings.POSITION)
+        )
         return None if is_position and not (is_office(heading) or names_staff_category(heading)) else heading
 
     def _join_to_previous(self, above: SheetRow | str, row: SheetRow, texts: Mapping[int, str]) -> SheetRow | None:
         """Return the previous record extended by this row, or None if the row does not continue it."""
-        number_column = next(iter(self._columns_of(heads.NUMBER)), None)
+        number_column = next(iter(self._columns_of(known_headings.NUMBER)), None)
         if isinstance(above, str) or number_column in texts:
             return None
         joined_row = join_rows(above, row, texts, self._field_at)
@@ -196,7 +218,7 @@ class PeopleReader:
         if self._has_office_column():
             return None
         named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
-        return decide_context(self._tally.interpreter, self._table, heads.UNIT, next(named, None)) or None
+        return decide_context(self._tally.interpreter, self._table, known_headings.UNIT, next(named, None)) or None
 
     def _values_by_field(self, row: SheetRow) -> RowValues:
         """Return a row's values by field, resolving merged cells and ditto marks."""
@@ -205,12 +227,15 @@ class PeopleReader:
             for index in columns:
                 value = self._resolved[index] = self._resolved_value(row, index)
                 if isinstance(value, str) and value in FORMULA_ERRORS:
-                    if field == heads.NUMBER:
+                    if field == known_headings.NUMBER:
                         continue  # The running number is not needed.
                     place = RowLocation(self._sheet.name, row.number)
                     self.findings.append(
                         ReaderFinding(
-                            code=Code.UNREADABLE, at=place, field=heads.REPORTED_AS.get(field, field), text=value
+                            code=Code.UNREADABLE,
+                            at=place,
+                            field=known_headings.REPORTED_AS.get(field, field),
+                            text=value,
                         )
                     )
                 elif value is not None and (index in self._name_columns or not is_dash(value)):
@@ -239,10 +264,10 @@ class PeopleReader:
         at = RowLocation(self._sheet.name, row.number)
         name = " ".join(
             format_cell_value(row_values[field])
-            for field in (heads.NAME, heads.FIRST, heads.LAST)
+            for field in (known_headings.NAME, known_headings.FIRST, known_headings.LAST)
             if row_values.get(field)
         )
-        name = name or format_cell_value(row_values.get(heads.NAME_POSITION))
+        name = name or format_cell_value(row_values.get(known_headings.NAME_POSITION))
         if is_title(name):
             self.findings.append(ReaderFinding(code=Code.MISSING, at=at, field="name"))
             yield self._build_line(row, at, "", row_values)
@@ -250,15 +275,17 @@ class PeopleReader:
             people = people_in(name)
             for number, person in enumerate(people):
                 yield self._build_line(row, at, person, _values_for_person(row_values, number, len(people)))
-        elif row_values.get(heads.EMAIL) and find_addresses(format_cell_value(row_values[heads.EMAIL])):
+        elif row_values.get(known_headings.EMAIL) and find_addresses(
+            format_cell_value(row_values[known_headings.EMAIL])
+        ):
             self.findings.append(ReaderFinding(code=Code.MISSING, at=at, field="name"))
             yield self._build_line(row, at, "", row_values)
         elif (
             not name
             and earlier_lines
-            and self._columns_of(heads.NUMBER)
-            and not row_values.get(heads.NUMBER)
-            and row_values.get(heads.POSITION)
+            and self._columns_of(known_headings.NUMBER)
+            and not row_values.get(known_headings.NUMBER)
+            and row_values.get(known_headings.POSITION)
         ):
             further_position = self._build_line(row, at, "", row_values)  # the next position of the same person
             yield replace(
@@ -267,31 +294,39 @@ class PeopleReader:
                 name=earlier_lines[-1].name,
                 email=earlier_lines[-1].email,
             )
-        elif row_values.get(heads.POSITION):
+        elif row_values.get(known_headings.POSITION):
             self.findings.append(
-                ReaderFinding(code=Code.VACANT, at=at, text=tidy(format_cell_value(row_values[heads.POSITION])))
+                ReaderFinding(
+                    code=Code.VACANT, at=at, text=tidy(format_cell_value(row_values[known_headings.POSITION]))
+                )
             )
         else:
             text = shortened(" ".join(filter(None, self._cells(row).values())), _MAX_QUOTE_LENGTH)
             self.findings.append(ReaderFinding(code=Code.ROW_UNUSED, at=at, text=text))
 
     def _build_line(self, row: SheetRow, at: RowLocation, name: str, row_values: RowValues) -> StaffLine:
-        position = row_values.get(heads.POSITION)
-        unit = row_values.get(heads.UNIT) or row_values.get(heads.GROUP)
-        if heads.NAME_POSITION in row_values or (position is None and not self._columns_of(heads.POSITION)):
+        position = row_values.get(known_headings.POSITION)
+        unit = row_values.get(known_headings.UNIT) or row_values.get(known_headings.GROUP)
+        if known_headings.NAME_POSITION in row_values or (
+            position is None and not self._columns_of(known_headings.POSITION)
+        ):
             name, trailing_position = split_position(name)
             position = position or trailing_position
-        if heads.POSITION_UNIT in row_values:
-            position, unit = split_office(format_cell_value(row_values[heads.POSITION_UNIT]))
+        if known_headings.POSITION_UNIT in row_values:
+            position, unit = split_office(format_cell_value(row_values[known_headings.POSITION_UNIT]))
         title, untitled_name = split_name(self._without_numbers(at, "name", without_stray_quote(name)))
         start, end = self._period(at, row_values)
         return StaffLine(
             at=at,
-            title=full_title(format_cell_value(row_values[heads.TITLE])) if row_values.get(heads.TITLE) else title,
+            title=full_title(format_cell_value(row_values[known_headings.TITLE]))
+            if row_values.get(known_headings.TITLE)
+            else title,
             name=untitled_name,
-            position=self._position(at, format_cell_value(position), format_cell_value(row_values.get(heads.LEVEL))),
+            position=self._position(
+                at, format_cell_value(position), format_cell_value(row_values.get(known_headings.LEVEL))
+            ),
             unit=self._without_numbers(at, "unit", format_cell_value(unit)) or self._office,
-            email=self._email(at, row_values.get(heads.EMAIL)),
+            email=self._email(at, row_values.get(known_headings.EMAIL)),
             start=start.first if start else None,
             end=end.last if end else None,
             cells=self._cells(row),
@@ -318,11 +353,11 @@ class PeopleReader:
         return addresses[0] if addresses else None
 
     def _period(self, at: RowLocation, row_values: RowValues) -> tuple[PartialDate | None, PartialDate | None]:
-        start = self._date(at, "from", row_values.get(heads.START))
-        end = self._date(at, "to", row_values.get(heads.END))
-        period = row_values.get(heads.PERIOD)
+        start = self._date(at, "from", row_values.get(known_headings.START))
+        end = self._date(at, "to", row_values.get(known_headings.END))
+        period = row_values.get(known_headings.PERIOD)
         if start is None and end is None and not is_open_ended(period):
-            dates = read_period(period, month_first=heads.PERIOD in self._month_first)
+            dates = read_period(period, month_first=known_headings.PERIOD in self._month_first)
             if dates is None:
                 self.findings.append(
                     ReaderFinding(code=Code.UNREADABLE, at=at, field="from", text=format_cell_value(period))
@@ -355,24 +390,24 @@ class PeopleReader:
         cells = dict(line.cells)
         name = f"{line.title or ''}{line.name}" if line.name else ""
         for fields, text in (
-            ((heads.UNIT, heads.GROUP, heads.POSITION_UNIT), line.unit),
-            ((heads.NAME, heads.FIRST, heads.NAME_POSITION), name),
-            ((heads.EMAIL,), line.email),
+            ((known_headings.UNIT, known_headings.GROUP, known_headings.POSITION_UNIT), line.unit),
+            ((known_headings.NAME, known_headings.FIRST, known_headings.NAME_POSITION), name),
+            ((known_headings.EMAIL,), line.email),
         ):
             headings = [self._headings[index] for field in fields for index in self._columns_of(field)]
             if text and not any(cells.get(heading) for heading in headings):
-                cells[next(iter(headings), heads.HEADINGS[fields[0]])] = text
+                cells[next(iter(headings), known_headings.HEADINGS[fields[0]])] = text
         return replace(line, cells=cells) if cells != line.cells else line
 
     def _with_offices(self, lines: Sequence[StaffLine]) -> list[StaffLine]:
         """Fill down offices that are typed once above several people, even if the cells are not merged."""
-        if heads.UNIT in self._ticks:
+        if known_headings.UNIT in self._ticks:
             return list(lines)
         typed = [
             next(
                 (
                     format_cell_value(self._typed_value(row, index))
-                    for index in self._columns_of(heads.UNIT)
+                    for index in self._columns_of(known_headings.UNIT)
                     if self._typed_value(row, index)
                 ),
                 None,
@@ -410,15 +445,19 @@ def join_rows(above: SheetRow, row: SheetRow, texts: Mapping[int, str], fields: 
     if any(names_staff_category(text) for text in texts.values()):
         return None
     is_numbered = any(
-        field == heads.NUMBER and index < len(values) and values[index] for index, field in fields.items()
+        field == known_headings.NUMBER and index < len(values) and values[index] for index, field in fields.items()
     )
     for index, text in texts.items():
         before = format_cell_value(values[index]).strip()
         field = fields.get(index)
-        if is_ditto(text) or is_ditto(before) or field in {heads.NUMBER, heads.TITLE, heads.FIRST}:
+        if (
+            is_ditto(text)
+            or is_ditto(before)
+            or field in {known_headings.NUMBER, known_headings.TITLE, known_headings.FIRST}
+        ):
             return None
-        if field in {heads.NAME, heads.NAME_POSITION}:
-            has_position = {heads.POSITION, heads.POSITION_UNIT}.isdisjoint(fields.values())
+        if field in {known_headings.NAME, known_headings.NAME_POSITION}:
+            has_position = {known_headings.POSITION, known_headings.POSITION_UNIT}.isdisjoint(fields.values())
             separator = _name_separator(before, text, is_numbered=is_numbered, has_position=has_position)
         elif not before:
             separator = None if len(texts) == 1 and (is_office(text) or index == 0) else ""
@@ -444,18 +483,18 @@ def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: 
         return None
     if split_position(before)[1]:
         return "" if _CONTINUATION.match(text) else None
-    return "\n" if heads.JOB_TITLE_START.match(text) or text.startswith("ตำแหน่ง") or "จังหวัด" in text else None
+    return "\n" if known_headings.JOB_TITLE_START.match(text) or text.startswith("ตำแหน่ง") or "จังหวัด" in text else None
 
 
 def _separator(field: str | None, before: str, text: str, *, is_numbered: bool) -> str | None:
     """Return the separator with which `text` continues the cell above, or None if it does not."""
     is_continuation = before.endswith(_UNFINISHED) or _CONTINUATION.match(text) is not None
-    if field == heads.POSITION_UNIT and not is_continuation and is_office(text):
+    if field == known_headings.POSITION_UNIT and not is_continuation and is_office(text):
         return None if "\n" in before else "\n"
-    if field in {heads.POSITION, heads.POSITION_UNIT, heads.LEVEL}:
-        is_another = heads.JOB_TITLE_START.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
+    if field in {known_headings.POSITION, known_headings.POSITION_UNIT, known_headings.LEVEL}:
+        is_another = known_headings.JOB_TITLE_START.match(text) or is_office(text) or _HEAD_OF_AREA.search(text)
         return "" if is_continuation or (is_numbered and not is_another) else None
-    if field in {heads.UNIT, heads.GROUP}:
+    if field in {known_headings.UNIT, known_headings.GROUP}:
         return "" if is_continuation or (is_numbered and not is_office(text)) else None
     if field is None:
         return " " if is_numbered else None

@@ -10,8 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import fold
 from workflows.core.richtext.walk import cell_text
-from workflows.organization.bodies import DecisionBody as DecidingBody
-from workflows.organization.bodies import DecisionOutcome
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.content.diff.comparison import ObjectChange, years_later
 from workflows.plans.content.diff.file_comparison import ContentComparison
 from workflows.plans.content.new_plan.copying import shift_years
@@ -143,7 +142,7 @@ def approved_by_committee(session: Session, document: Document) -> int | None:
         decision
         for decision in standing_decisions(session, document.id)
         if decision.subject == DecisionSubject.PLAN
-        and decision.body in (DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)
+        and decision.body in (DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE)
         and decision.outcome in CONSENTING - {DecisionOutcome.SKIPPED}
     ]
     last = max(approvals, key=lambda decision: decision.corrects or decision.id, default=None)

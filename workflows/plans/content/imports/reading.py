@@ -15,8 +15,7 @@ from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, n
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile, format_cell_value
-from workflows.imports.readers.sheets import join_truncated as enumerated
+from workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
 from workflows.imports.readers.values.areas import Areas, full_name
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
@@ -191,7 +190,7 @@ def _with_other_years(
         if finding.code in _CHOICE_CODES or skipped.isdisjoint((finding.at, finding.other))
     )
     names = [f"{position.sheet}!{position.row}" if name_sheets else str(position.row) for position in rows]
-    return [*remaining, ReaderFinding(code=Code.OTHER_YEARS, text=enumerated(names))]
+    return [*remaining, ReaderFinding(code=Code.OTHER_YEARS, text=join_truncated(names))]
 
 
 def _for_one_year(cells: dict[str, Value], year: int, *, has_column: bool) -> dict[str, Value]:

@@ -13,7 +13,7 @@ from workflows.imports.readers.interpretation.model import Check
 from workflows.imports.readers.values.areas import AREA_PREFIX, Areas, full_name
 from workflows.imports.readers.values.outliers import find_outliers
 from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney, sum_of
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
 from workflows.plans.content.project_reader.records import ProjectLine
@@ -73,7 +73,7 @@ class ProjectDraft:
         if is_sum and not self.money.sum_of_years:
             self.money.years = parts_money.years
         source = CellRef(self.at.sheet, self.at.row)
-        name = self.texts.get(heads.NAME, "")
+        name = self.texts.get(headings.NAME, "")
         project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
         return RunningSums(amounts, is_partial=True).verify([project_total])
 
@@ -81,12 +81,12 @@ class ProjectDraft:
         """Return the finished project, and append its problems to `findings`."""
         position = self.at
         texts = self.texts
-        if heads.NAME not in texts:
-            findings.append(ReaderFinding(code=Code.MISSING, at=position, field=heads.NAME))
+        if headings.NAME not in texts:
+            findings.append(ReaderFinding(code=Code.MISSING, at=position, field=headings.NAME))
         if not self.money.unreadable:
             findings += _money_findings(position, self.money)
         place = _place_text(texts)
-        area_match = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
+        area_match = areas.in_text(place or texts.get(headings.NAME, ""), may_be_bare=place is not None)
         if self.district and (area_match.area is None or area_match.doubt):
             completed = f"{place or ''} {full_name(self.district)}".strip()
             district_match = areas.in_text(completed)
@@ -97,20 +97,20 @@ class ProjectDraft:
             findings.append(ReaderFinding(code=area_match.doubt, at=position, field=PLACE, text=place))
         return ProjectLine(
             at=position,
-            set=texts.get(heads.SET),
-            name=texts.get(heads.NAME, ""),
-            programme=texts.get(heads.PROGRAMME),
-            issue=texts.get(heads.ISSUE),
-            indicator=texts.get(heads.INDICATOR),
-            unit=texts.get(heads.UNIT),
+            set=texts.get(headings.SET),
+            name=texts.get(headings.NAME, ""),
+            programme=texts.get(headings.PROGRAMME),
+            issue=texts.get(headings.ISSUE),
+            indicator=texts.get(headings.INDICATOR),
+            unit=texts.get(headings.UNIT),
             place=place,
             area=area_match.area
             if place
-            else _implied_area(texts.get(heads.NAME, ""), texts.get(heads.UNIT, ""), areas),
+            else _implied_area(texts.get(headings.NAME, ""), texts.get(headings.UNIT, ""), areas),
             money=self.money.years,
             total=self.money.total,
-            source=texts.get(heads.SOURCE),
-            more={name: texts[name] for name in (heads.GUIDELINE, heads.POINT, *heads.BRIEF) if name in texts},
+            source=texts.get(headings.SOURCE),
+            more={name: texts[name] for name in (headings.GUIDELINE, headings.POINT, *headings.BRIEF) if name in texts},
         )
 
 
@@ -151,12 +151,12 @@ def _join_texts(lines: Sequence[ClassifiedRow], parts: Sequence[ClassifiedRow]) 
         is_unbroken = is_unbroken and entry.is_wrapped
         for name, text in entry.own_texts.items():
             field_pieces = pieces.setdefault(name, [text])
-            if (name in heads.BRIEF or (is_unbroken and name != heads.NAME)) and text not in (
+            if (name in headings.BRIEF or (is_unbroken and name != headings.NAME)) and text not in (
                 *field_pieces[:1],
                 *field_pieces[-1:],
             ):
                 field_pieces.append(text)
-    return {name: ("\n" if name in heads.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
+    return {name: ("\n" if name in headings.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
 
 
 def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]:
@@ -178,8 +178,8 @@ def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]
 def _place_text(texts: Mapping[str, str]) -> str | None:
     """Join the place columns into one text, adding prefixes such as the word for district where they are missing."""
     parts = [
-        text if AREA_PREFIX.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{prefix}{text}"
-        for field, prefix in heads.PARTS_OF_PLACE.items()
+        text if AREA_PREFIX.search(text) or (field == headings.VILLAGE and not text[0].isdigit()) else f"{prefix}{text}"
+        for field, prefix in headings.PARTS_OF_PLACE.items()
         if (text := texts.get(field))
     ]
     return " ".join(parts) or None

@@ -18,7 +18,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, pla
 from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.years import split_years
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney, read_several_amounts, read_single_amount
 from workflows.plans.content.project_reader.money_columns import select_money_columns
 from workflows.plans.content.project_reader.suggested_choices import KEEP, Proposals
@@ -26,7 +26,7 @@ from workflows.plans.content.project_reader.suggested_choices import KEEP, Propo
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
 _WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?|\((?:งบ|เงิน|อบ[ตจ]|อุดหนุน)\D*\)")
-_TICKED: Final = (heads.SOURCE, heads.ISSUE, heads.PROGRAMME, heads.UNIT)
+_TICKED: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.UNIT)
 
 
 class Layout:
@@ -43,15 +43,15 @@ class Layout:
         marks = {column.at for columns in self._ticks.values() for column in columns}
         figures = {*self.year_at, *self.money.ticks, *marks}
         visible = [column for column in proposals.table.columns if not column.is_hidden and column.at not in figures]
-        fields = (*heads.LABELS, NUMBER, YEAR)
+        fields = (*headings.LABELS, NUMBER, YEAR)
         self.columns = {
             column.field: column.at for column in reversed(visible) if column.field and column.field in fields
         }
         self._find_name(visible)
-        self.name = self.columns.get(heads.NAME, -1)
+        self.name = self.columns.get(headings.NAME, -1)
         self.province = self.columns.get(OF_PROVINCE, self._column_of_provinces(visible))
-        self.texts = {field: index for field, index in self.columns.items() if field in heads.TEXTS}
-        used = {index: field for field, index in self.columns.items() if field != heads.ACTIVITY}
+        self.texts = {field: index for field, index in self.columns.items() if field in headings.TEXTS}
+        used = {index: field for field, index in self.columns.items() if field != headings.ACTIVITY}
         self.taken = {*used, *figures, *(column.at for column in self.money.schedule)}
         self._record_meanings(used, marks)
 
@@ -65,7 +65,7 @@ class Layout:
         meanings = {ignored.at: IGNORE for ignored in self.money.ignored if ignored.at not in marks} | dict(used)
         for column in self.money_columns:
             year = self.year_at[column.at]
-            undated = heads.TOTAL if column.field == heads.TOTAL else heads.MONEY
+            undated = headings.TOTAL if column.field == headings.TOTAL else headings.MONEY
             meanings[column.at] = f"{YEAR_FIELD_PREFIX}{year}" if year else undated
         self.proposals.refine(meanings)
 
@@ -73,7 +73,7 @@ class Layout:
         """Return the columns whose own heading is the answer, such as each funder below แหล่งงบประมาณ."""
         by_field: defaultdict[str, list[SheetColumn]] = defaultdict(list)
         for column in self.proposals.table.columns:
-            field = heads.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
+            field = headings.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
             if field and field in _TICKED and not column.is_hidden and not column.is_chosen:
                 by_field[field].append(column)
         return {
@@ -86,12 +86,12 @@ class Layout:
         }
 
     def _find_name(self, visible: Sequence[SheetColumn]) -> None:
-        names = [column for column in visible if column.field == heads.NAME]
-        detail = next((column for column in visible if column.field == heads.ACTIVITY), None)
+        names = [column for column in visible if column.field == headings.NAME]
+        detail = next((column for column in visible if column.field == headings.ACTIVITY), None)
         if len(names) > 1 and "สำคัญ" in names[0].heading:  # A flagship project is a set of those beside it.
-            self.columns = {heads.SET: names[0].at, **self.columns, heads.NAME: names[1].at}
+            self.columns = {headings.SET: names[0].at, **self.columns, headings.NAME: names[1].at}
         elif detail and not names:
-            self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
+            self.columns[headings.NAME] = self.columns.pop(headings.ACTIVITY)
         elif detail and self._is_umbrella(names[0], detail):
             options = {column_to_letters(column.at): column for column in (detail, names[0])}
             answer = self.proposals.ask(
@@ -104,8 +104,8 @@ class Layout:
                 other=detail.heading,
             )
             if options[answer] is detail:
-                self.columns.setdefault(heads.SET, names[0].at)
-                self.columns[heads.NAME] = self.columns.pop(heads.ACTIVITY)
+                self.columns.setdefault(headings.SET, names[0].at)
+                self.columns[headings.NAME] = self.columns.pop(headings.ACTIVITY)
 
     def _is_umbrella(self, name: SheetColumn, detail: SheetColumn) -> bool:
         """Return whether a few names repeat, while another column distinguishes the rows."""
@@ -114,7 +114,7 @@ class Layout:
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def _column_of_provinces(self, visible: Sequence[SheetColumn]) -> int:
-        for column in (candidate for candidate in visible if candidate.field in (None, heads.UNIT)):
+        for column in (candidate for candidate in visible if candidate.field in (None, headings.UNIT)):
             cells = self.proposals.sample(column.at)
             if 2 * sum(is_province(cell.removeprefix("จังหวัด")) for cell in cells) > len(cells):
                 return column.at
@@ -136,7 +136,7 @@ class Layout:
     def read_texts(self, cells: RowCells, findings: list[ReaderFinding]) -> dict[str, str]:
         """Return the texts of a data row by field, including those of merged cells and tick columns."""
         texts = {
-            name: self._rows.text(cells, index, name, in_lines=name in heads.BRIEF)
+            name: self._rows.text(cells, index, name, in_lines=name in headings.BRIEF)
             for name, index in self.texts.items()
         }
         for field, columns in self._ticks.items():

@@ -14,7 +14,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigi
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
 from workflows.imports.readers.values.amounts import named_scale, read_money
 from workflows.imports.readers.values.years import split_years
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings as known_headings
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 FIRST = "first"
@@ -83,18 +83,21 @@ def year_of(column: SheetColumn) -> int | None:
 
 
 def _may_be_money(column: SheetColumn, proposals: Proposals) -> bool:
-    if column.field in (heads.MONEY, heads.TOTAL) or (column.field or "").startswith(YEAR_FIELD_PREFIX):
+    if column.field in (known_headings.MONEY, known_headings.TOTAL) or (column.field or "").startswith(
+        YEAR_FIELD_PREFIX
+    ):
         return True
     if column.field == REMARK or column.is_chosen:
         return False
     if column.field is None:
         undated_heading = plain_heading(split_years(column.heading)[1])
         is_headed = (
-            bool(year_of(column) and named_scale(column.heading)) or heads.field_of(undated_heading) == heads.MONEY
+            bool(year_of(column) and named_scale(column.heading))
+            or known_headings.field_of(undated_heading) == known_headings.MONEY
         )
     else:  # A funder's name below the heading of the money.
-        parent_fields = {heads.field_of(plain_heading(level)) for level in column.levels[:-1]}
-        is_headed = not parent_fields.isdisjoint((heads.MONEY, heads.SOURCE))
+        parent_fields = {known_headings.field_of(plain_heading(level)) for level in column.levels[:-1]}
+        is_headed = not parent_fields.isdisjoint((known_headings.MONEY, known_headings.SOURCE))
     cells = proposals.sample(column.at) if is_headed else []
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
 
@@ -110,7 +113,9 @@ def is_schedule(column: SheetColumn) -> bool:
 def _is_budget(column: SheetColumn) -> bool:
     """Return whether a column holds a budget, and not a quantity, payment or balance."""
     lowest_heading = column.levels[-1] if column.levels else ""
-    is_called_money = named_scale(lowest_heading) or heads.field_of(plain_heading(lowest_heading)) == heads.MONEY
+    is_called_money = (
+        named_scale(lowest_heading) or known_headings.field_of(plain_heading(lowest_heading)) == known_headings.MONEY
+    )
     if not is_called_money and _NO_MONEY.search(lowest_heading if named_scale(column.heading) else column.heading):
         return False
     is_named_stage = _REQUESTED.search(lowest_heading) or _ENACTED.search(lowest_heading)
@@ -139,7 +144,7 @@ def _alternatives(columns: Sequence[SheetColumn], proposals: Proposals) -> Seque
     filled = [column for column in columns if proposals.sample(column.at)] or columns[:1]
     filled = [column for column in filled if not are_marks(proposals.sample(column.at))] or filled
     filled = [column for column in filled if any(map(str.isdigit, "".join(proposals.sample(column.at))))] or filled
-    totals = [column for column in filled if column.field == heads.TOTAL]
+    totals = [column for column in filled if column.field == known_headings.TOTAL]
     grand_totals = [column for column in totals if len(column.levels) == min(len(total.levels) for total in totals)]
     whole_amounts = [column for column in filled if not _is_share(column)]
     is_broken_down = len(filled) - len(whole_amounts) > 1

@@ -11,7 +11,7 @@ from workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from workflows.imports.readers.values.areas import Areas
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import district_in, office_in, year_in
 from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.record_starts import CONTINUED
@@ -21,7 +21,7 @@ from workflows.plans.content.project_reader.stated_totals import statement_in
 from workflows.plans.content.project_reader.totals import Span, Total
 
 _ALL: Final = "all"
-_LEVELS: Final = (_ALL, OF_DISTRICT, heads.UNIT, heads.ISSUE, "other", heads.PROGRAMME, heads.SET)
+_LEVELS: Final = (_ALL, OF_DISTRICT, headings.UNIT, headings.ISSUE, "other", headings.PROGRAMME, headings.SET)
 _COUNTS: Final = re.compile(r"(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|[ (])*(?:โครงการ|รายการ|จำนวน)(?:รวม|ทั้งสิ้น|ทั้งหมด|โครงการ|[ ()])*")
 _COUNTED: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
 _TRAILING_FIGURES: Final = re.compile(r"(?: ?\((?:จำนวน|รวม)?| จำนวน| รวม) ?\d+ ?โครงการ.*")
@@ -42,12 +42,12 @@ class ProjectSheetOutline:
         self._context: dict[str, TitleValue] = {}
         if sheet:
             self._update_context(sheet, CellRef(sheet), SHEET_YEAR)
-            if (group := heads.group_of(sheet)) and group[0] == heads.ISSUE:
-                self._context[heads.ISSUE] = (group[1], CellRef(sheet))
+            if (group := headings.group_of(sheet)) and group[0] == headings.ISSUE:
+                self._context[headings.ISSUE] = (group[1], CellRef(sheet))
 
     def _update_context(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
         """Record the year, office and district that a title gives for the projects below it."""
-        detected = {year_key: year_in(text), heads.UNIT: office_in(text), AREA: district_in(text, self._areas)}
+        detected = {year_key: year_in(text), headings.UNIT: office_in(text), AREA: district_in(text, self._areas)}
         current = {key: value for key, (value, _source) in self._context.items()}
         changed = {
             key: (str(value), source) for key, value in detected.items() if value and str(value) != current.get(key)
@@ -69,9 +69,9 @@ class ProjectSheetOutline:
         level = _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
-            if not heads.group_of(text):
+            if not headings.group_of(text):
                 self._update_context(text, CellRef(position.sheet, position.row, column))
-        for level, name in filter(None, (entry.group, *map(heads.group_of, texts.values()))):
+        for level, name in filter(None, (entry.group, *map(headings.group_of, texts.values()))):
             self._begin_group(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
         total = self._read_total(entry)
         if total.money.has_amount or (total.statement and total.text not in self._seen):
@@ -96,7 +96,7 @@ class ProjectSheetOutline:
         for inner_level in _LEVELS[_LEVELS.index(level) + 1 :]:
             inner_start = self._group_starts.get(inner_level, 0)
             # Offices and districts are listed within the other groups as often as around them.
-            is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(inner_level, level)
+            is_within = level not in (OF_DISTRICT, headings.UNIT) or self._is_inside(inner_level, level)
             if previous_start is not None and inner_start < count and is_within:
                 self._groups.pop(inner_level, None)
         self._groups[level] = name
@@ -109,9 +109,9 @@ class ProjectSheetOutline:
     def close(self, level: str = _ALL) -> None:
         """End a group and the groups within it, and set the range of rows for the totals above them."""
         ended = set(_LEVELS[_LEVELS.index(level) :])
-        if level in (OF_DISTRICT, heads.UNIT):
+        if level in (OF_DISTRICT, headings.UNIT):
             ended = {candidate for candidate in ended if self._is_inside(candidate, level)}
-        ended |= {candidate for candidate in (OF_DISTRICT, heads.UNIT) if self._is_inside(candidate, level)}
+        ended |= {candidate for candidate in (OF_DISTRICT, headings.UNIT) if self._is_inside(candidate, level)}
         while self._pending and self._pending[-1][0] in ended:
             _level, total, first = self._pending.pop()
             total.spans.append((first, len(self._drafts)))

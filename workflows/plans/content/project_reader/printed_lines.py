@@ -16,7 +16,7 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.figures import NUMBER
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings as known_headings
 from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import (
     ACTIVITY,
@@ -127,7 +127,7 @@ def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Me
             above = entry
             next_row = row + 1
             yield row
-        elif group := heads.group_of(first):
+        elif group := known_headings.group_of(first):
             above = None
             headings.add(first)
             if not _ORDINAL.match(first):
@@ -152,6 +152,6 @@ def _is_label(entry: ClassifiedRow, following: ClassifiedRow | None, plain_level
         return True
     if column > entry.layout.name:
         return False
-    if (group := heads.group_of(text)) and (_ORDINAL.match(text) or (group[0] in plain_levels and not others)):
+    if (group := known_headings.group_of(text)) and (_ORDINAL.match(text) or (group[0] in plain_levels and not others)):
         return True
     return not others and following is not None and entry.layout.number(following.cells) == "1"

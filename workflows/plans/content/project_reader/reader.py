@@ -39,7 +39,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, She
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
 from workflows.imports.readers.values.areas import Areas
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.duplicates import duplicate_findings
 from workflows.plans.content.project_reader.money_columns import is_schedule
@@ -56,8 +56,8 @@ _MIN_SHARED_PROJECTS: Final = 3
 BySheet = Mapping[str, Sequence[ProjectLine]]
 
 _YEAR: Final = re.compile(r"\d{4}|ปี")
-_FIELDS: Final = (*heads.LABELS, NUMBER, YEAR, heads.MONEY, heads.TOTAL)
-_FIGURES: Final = figures_kind(heads.field_of, heads.is_project_header, heads.LABELS, _FIELDS, heads.NAME)
+_FIELDS: Final = (*headings.LABELS, NUMBER, YEAR, headings.MONEY, headings.TOTAL)
+_FIGURES: Final = figures_kind(headings.field_of, headings.is_project_header, headings.LABELS, _FIELDS, headings.NAME)
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
@@ -221,7 +221,7 @@ def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     return pages
 
 
-TABLE_KIND: Final = replace(_FIGURES, detect=_detect_tables, text_fields=(heads.UNIT,))
+TABLE_KIND: Final = replace(_FIGURES, detect=_detect_tables, text_fields=(headings.UNIT,))
 
 
 def _without_false_headers(tables: Sequence[SheetTable], rows: Mapping[int, SheetRow]) -> list[SheetTable]:
@@ -267,7 +267,7 @@ def _has_false_header(table: SheetTable, previous_table: SheetTable) -> bool:
         {column.at for column in _money_columns(previous_table)} if _column_texts(table.rows, numbers[0]) else set()
     )
     for column in _money_columns(table):
-        if column.at in shared and column.field == heads.MONEY and named_scale(column.heading) in (None, 1):
+        if column.at in shared and column.field == headings.MONEY and named_scale(column.heading) in (None, 1):
             continue  # It is a note on the funding of the amount above.
         texts = _column_texts(table.rows, column.at)
         if 2 * sum(read_number(text) is not None for text in texts) > len(texts):
@@ -279,7 +279,7 @@ def _money_columns(table: SheetTable) -> list[SheetColumn]:
     return [
         column
         for column in table.columns
-        if (column.field or "").startswith((heads.MONEY, heads.TOTAL, YEAR_FIELD_PREFIX))
+        if (column.field or "").startswith((headings.MONEY, headings.TOTAL, YEAR_FIELD_PREFIX))
     ]
 
 
@@ -306,7 +306,7 @@ def _with_whole_headings(table: SheetTable) -> SheetTable:
             for index, column in extended.items()
         )
         is_plain = all(not any(map(str.isdigit, text)) and not text.isascii() for text in texts.values())
-        if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.of_field(heads.NAME)}:
+        if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.of_field(headings.NAME)}:
             break
         table = replace(
             table,
@@ -323,4 +323,4 @@ def _extend_heading(column: SheetColumn, text: str) -> SheetColumn:
 
 
 def _field(heading: str) -> str | None:
-    return heads.field_of(plain_heading(heading))
+    return headings.field_of(plain_heading(heading))

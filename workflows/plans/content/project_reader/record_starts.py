@@ -9,7 +9,7 @@ from typing import Final
 from workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import RowRole
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
@@ -18,7 +18,7 @@ NUMBER = "number"
 AMOUNT = "amount"
 CONTINUED: Final = "(ต่อ)"
 _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
-_ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOURCE})
+_ONCE_PER_PROJECT: Final = frozenset({headings.UNIT, PLACE, OF_DISTRICT, headings.SOURCE})
 
 
 def mark_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) -> bool:
@@ -117,7 +117,9 @@ def _is_nameless_project(entry: ClassifiedRow, *, is_numbered: bool) -> bool:
 def _continues(entry: ClassifiedRow, head: ClassifiedRow) -> bool:
     if not entry.name:
         return (
-            heads.NAME in entry.texts or is_sub_item(entry, head) or bool(entry.number and entry.number == head.number)
+            headings.NAME in entry.texts
+            or is_sub_item(entry, head)
+            or bool(entry.number and entry.number == head.number)
         )
     if entry.number in (None, head.number):
         is_repeated = entry.name == head.name and bool(entry.activity or (entry.number and not entry.money.has_amount))

@@ -15,7 +15,7 @@ from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.amounts import declared_scale
 from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney
 from workflows.plans.content.project_reader.context import office_in, year_in
 from workflows.plans.content.project_reader.layout import Layout
@@ -70,12 +70,12 @@ class ClassifiedRow:
     @property
     def name(self) -> str:
         """The text in the row's own name cell."""
-        return self.texts.get(heads.NAME, "") if self.layout.name in self.cells.texts else ""
+        return self.texts.get(headings.NAME, "") if self.layout.name in self.cells.texts else ""
 
     @property
     def activity(self) -> str:
         """The text in the column of activities."""
-        return self.cells.texts.get(self.layout.columns.get(heads.ACTIVITY, -1), "")
+        return self.cells.texts.get(self.layout.columns.get(headings.ACTIVITY, -1), "")
 
     @property
     def own_texts(self) -> dict[str, str]:
@@ -172,11 +172,11 @@ class RowClassifier:
         if entry.number or not name or self._next is None or not self._next.number:
             return False
         if len(entry.cells.texts) > 1:
-            group = None if entry.is_wrapped else heads.group_of(name)
+            group = None if entry.is_wrapped else headings.group_of(name)
             entry.group = group if group and _COUNTED_GROUP.match(name) else None
         elif (self._project is None or name[:_OWNER_PREFIX] in self._owners) and office_in(name) == name:
             self._owners.add(name[:_OWNER_PREFIX])
-            entry.group = heads.UNIT, name
+            entry.group = headings.UNIT, name
         return entry.group is not None
 
     def _read_data_row(self, entry: ClassifiedRow) -> None:
@@ -229,7 +229,7 @@ class RowClassifier:
         name = cells.texts.get(self._layout.name, "")
         child = self._first_child.get(cells.at, "")
         if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
-            entry.group = heads.group_of(name) or (heads.SET, name)
+            entry.group = headings.group_of(name) or (headings.SET, name)
             return RowRole.HEADING
         has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))
         if not is_alone or has_activities or self._rows.is_merged(cells, self._layout.name) or ACTIVITY.match(text):
@@ -285,21 +285,22 @@ class RowClassifier:
             if column != layout.name or not stands_apart:
                 return RowRole.DATA
         group = group or office_or_district(text)
-        if group is None and (heads.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
+        if group is None and (headings.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
             return self._report_unused(cells)
         is_counted = column == layout.name and entry.number and NUMBER in layout.columns
         if (group is None or is_counted) and not is_parent:
             self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
-        entry.group = group or (heads.SET, text)
+        entry.group = group or (headings.SET, text)
         return RowRole.HEADING
 
     def _group(self, entry: ClassifiedRow, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
         """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
         layout = self._layout
-        group = heads.group_of(text)
+        group = headings.group_of(text)
         following = self._next
         level = next(
-            (candidate for candidate in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(candidate) == column), None
+            (candidate for candidate in (*headings.GROUPS, OF_DISTRICT) if layout.columns.get(candidate) == column),
+            None,
         )
         if level and (column < layout.name or not may_continue or group):
             return level, text
@@ -323,4 +324,4 @@ def office_or_district(heading: str) -> tuple[str, str] | None:
     text = heading.lstrip("0123456789๐๑๒๓๔๕๖๗๘๙.) ")
     if text.startswith(("อำเภอ", "อ.")):
         return OF_DISTRICT, text
-    return (heads.UNIT, office) if (office := office_in(text)) else None
+    return (headings.UNIT, office) if (office := office_in(text)) else None

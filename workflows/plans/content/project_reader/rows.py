@@ -24,7 +24,7 @@ from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_money
 from workflows.imports.readers.values.areas import Areas
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
@@ -139,7 +139,7 @@ class ProjectSheetReader:
         """Classify a non-data row. The titles of the next page can follow a note or a signature directly."""
         text = " ".join(cells.texts.values())
         is_title = text in self._title_texts and (
-            heads.group_of(text) or unit_declared_by(cells) or is_page_title(text)
+            headings.group_of(text) or unit_declared_by(cells) or is_page_title(text)
         )
         return ClassifiedRow(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
@@ -196,7 +196,7 @@ class ProjectSheetReader:
         layout.proposals.ask_about_cells({position.row for position in foreign})
         for draft in drafts:
             if draft.at in foreign:
-                self._findings.append(unused_row(draft.at, [foreign[draft.at], draft.texts.get(heads.NAME, "")]))
+                self._findings.append(unused_row(draft.at, [foreign[draft.at], draft.texts.get(headings.NAME, "")]))
                 self._interpreter.roles |= {entry.cells.at: RowRole.REJECTED for entry in draft.entries}
             else:
                 yield draft.line(self._areas, self._findings)
@@ -222,7 +222,7 @@ class ProjectSheetReader:
         """Give each row to its project, or to the outline."""
         outline = self._outline
         drafts = list[ProjectDraft]()
-        written_once = [group for group in heads.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
+        written_once = [group for group in headings.GROUPS if self._is_written_once(entries, layout.columns.get(group))]
         self._mark_closing_lines(entries, layout)
         for entry, following in zip_longest(entries, entries[1:]):
             position = entry.cells.at
@@ -277,7 +277,7 @@ class ProjectSheetReader:
         self, entry: ClassifiedRow, following: ClassifiedRow | None, drafts: Sequence[ProjectDraft]
     ) -> RowRole:
         """Classify a row that has only amounts as a total, more money for the project above, or a nameless project."""
-        if entry.own_texts or entry.activity or entry.years or heads.NAME in entry.texts:
+        if entry.own_texts or entry.activity or entry.years or headings.NAME in entry.texts:
             return RowRole.DATA
         if not entry.money.amount:
             return RowRole.DATA if drafts and not entry.number else RowRole.NOTE  # an empty line of a form
@@ -321,7 +321,7 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
     for block in (blocks[0], blocks[-1]):
         if not 1 < len(block) <= count // 3 or 2 * sum(entry.money.amount for entry in block) != grand_total:
             continue
-        if any(entry.texts.keys() != {heads.NAME} or CALLED_PROJECT.match(entry.name) for entry in block):
+        if any(entry.texts.keys() != {headings.NAME} or CALLED_PROJECT.match(entry.name) for entry in block):
             continue
         position = block[0].cells.at
         answer = block[0].layout.proposals.ask(
@@ -364,7 +364,7 @@ def ask_for_money_column(layout: Layout) -> None:
             IGNORE,
             proposals.heading_of(column),
             subject=proposals.table.subject(column.at),
-            options=(heads.MONEY, IGNORE),
+            options=(headings.MONEY, IGNORE),
             text=column.heading,
         )
 
@@ -409,7 +409,7 @@ def doubt_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFi
             if column in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
                 proposals.doubt("tiny_amount", entry.cells, column)
     for draft in drafts:
-        if heads.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
+        if headings.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
             proposals.offer_correction(draft.entries[0].cells, layout.name)
         for entry in (row for row in draft.entries if row.money.unreadable and row.money.total is None):
             for column in layout.year_at:

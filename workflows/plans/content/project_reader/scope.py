@@ -13,7 +13,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Ch
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.values.areas import PROVINCE, Areas
 from workflows.imports.readers.values.years import read_typed_year, split_years
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.layout import Layout
@@ -119,7 +119,7 @@ def _money_cell(draft: ProjectDraft, layout: Layout) -> CellRef:
 
 def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
     """Apply the office, issue and district that only a title or the sheet's name states."""
-    for field in (heads.UNIT, heads.ISSUE, AREA):
+    for field in (headings.UNIT, headings.ISSUE, AREA):
         by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
         for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
             by_title[draft.context.get(field)].append(draft)

@@ -17,12 +17,14 @@ from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.subtotals.finder import may_have_subtotals
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 from workflows.imports.readers.subtotals.wording import Rank, rank_of
-from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
 from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, ClassifiedRow, office_or_district
 
-_DETAILS: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, OF_TAMBON, heads.SOURCE, heads.INDICATOR, *heads.BRIEF})
+_DETAILS: Final = frozenset(
+    {headings.UNIT, PLACE, OF_DISTRICT, OF_TAMBON, headings.SOURCE, headings.INDICATOR, *headings.BRIEF}
+)
 
 RecordsByRow = Mapping[int, Sequence[ClassifiedRow]]
 """The rows of each record, by its first row."""
@@ -158,7 +160,7 @@ def _mark_total_or_heading(
         entry.is_subtotal = True
     if is_total:
         return []
-    head.group = office_or_district(name) or heads.group_of(name) or (heads.SET, name)
+    head.group = office_or_district(name) or headings.group_of(name) or (headings.SET, name)
     for item in subtotal.items():
         records_by_row[item.row][0].subtotal_groups[head.group[0]] = head.group[1]
     return [unused_row(head.cells.at, [name], Code.HEADING_GUESSED)]

@@ -20,7 +20,7 @@ from workflows.plans.documents.form_pages import group_projects_by_issue, number
 from workflows.plans.documents.form_tables import build_table
 from workflows.plans.documents.plan_book.blocks import is_plain, passages_of, without_stranded_lines
 from workflows.plans.documents.plan_book.text import numbered_list
-from workflows.plans.documents.rendering import layout as keys
+from workflows.plans.documents.rendering import layout as layout_keys
 from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, is_yearly
 from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, Forms, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, parse_layout
@@ -50,7 +50,7 @@ class _Chapter:
 
 def build_book(wording: ContentFormatter, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
-    page = layout[keys.BOOK]
+    page = layout[layout_keys.BOOK]
     plan = FieldSubject(wording)
     imprint = forms.imprint
     sections = [(section.uid, section.body.blocks) for section in _walk_sections(wording, None)]
@@ -68,18 +68,18 @@ def build_book(wording: ContentFormatter, layout: Layout, forms: Forms) -> Book:
         for chapter in _walk(chapters):
             if chapter.written is None:
                 chapter.passages = _with_captions(chapter, numbers, wording.style)
-    sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
-    appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[keys.APPENDIX] if sheets[sheet_kind]]
+    sheets = {layout_keys.SUMMARY: forms.summary, layout_keys.BRIEFS: forms.briefs}
+    appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[layout_keys.APPENDIX] if sheets[sheet_kind]]
     return Book(
         forms=forms,
         title=wording.style.number(imprint.title),
         cover=[
-            *(line for (text,) in page[keys.COVER] for line in fill_text(text, plan).split("\n")),
+            *(line for (text,) in page[layout_keys.COVER] for line in fill_text(text, plan).split("\n")),
             wording.style.number(f"ฉบับที่ {imprint.edition}"),
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
             *imprint.signature,
         ],
-        contents=fill_text(page[keys.CONTENTS][0][0], plan),
+        contents=fill_text(page[layout_keys.CONTENTS][0][0], plan),
         passages=without_stranded_lines(_flatten_chapters(chapters, page, plan, ())),
         is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
@@ -100,11 +100,15 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _generated_parts(wording: ContentFormatter, page: keys.Section) -> list[Sequence[str]]:
+def _generated_parts(wording: ContentFormatter, page: layout_keys.Section) -> list[Sequence[str]]:
     """Return the layout's generated parts, plus the table of links if the plan has a chapter for it."""
-    parts = list(page[keys.PART])
-    if links_chapter(wording.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
-        parts += [part for part in parse_layout(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
+    parts = list(page[layout_keys.PART])
+    if links_chapter(wording.content) and all(part[0] != layout_keys.BOOK_LINKS for part in parts):
+        parts += [
+            part
+            for part in parse_layout(shipped_layout())[layout_keys.BOOK][layout_keys.PART]
+            if part[0] == layout_keys.BOOK_LINKS
+        ]
     return parts
 
 
@@ -148,7 +152,7 @@ def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: DocumentSty
 
 
 def _flatten_chapters(
-    chapters: Sequence[_Chapter], page: keys.Section, plan: FieldSubject, parent_path: Sequence[int]
+    chapters: Sequence[_Chapter], page: layout_keys.Section, plan: FieldSubject, parent_path: Sequence[int]
 ) -> Iterator[Passage]:
     """Yield the numbered heading and the passages of each chapter and its subchapters."""
     for position, chapter in enumerate(chapters, 1):
@@ -157,7 +161,7 @@ def _flatten_chapters(
         subject = FieldSubject(plan.words, chapter.name, number)
         # The bookmarks identify the title as it is printed, so its digits are converted here.
         title = plan.words.style.text(
-            f"{subject.number} {subject.name}" if parent_path else fill_text(page[keys.CHAPTER][0][0], subject)
+            f"{subject.number} {subject.name}" if parent_path else fill_text(page[layout_keys.CHAPTER][0][0], subject)
         )
         yield replace(
             heading(title, len(path)),
@@ -166,7 +170,7 @@ def _flatten_chapters(
         yield from chapter.passages
         yield from _flatten_chapters(chapter.parts, page, plan, path)
         if not chapter.passages and not chapter.parts:
-            notes = (plan.words.style.text(fill_text(text, plan)) for (text,) in page[keys.EMPTY])
+            notes = (plan.words.style.text(fill_text(text, plan)) for (text,) in page[layout_keys.EMPTY])
             yield from (Paragraph([Run(text=note)], mark=bookmarks.line_mark(note)) for note in notes if note.strip())
 
 
@@ -176,7 +180,7 @@ def _plain_paragraphs(texts: Iterable[str]) -> list[Passage]:
 
 def _needs_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     rows = numbered_subjects(wording, wording.content.every(Need))
-    table = build_table(layout[keys.BOOK_NEEDS], FieldSubject(wording), rows).fitted(wide=False)
+    table = build_table(layout[layout_keys.BOOK_NEEDS], FieldSubject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
@@ -188,13 +192,13 @@ def _links_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
         )
         for row, (item, link) in enumerate(links, 1)
     ]
-    table = build_table(layout[keys.BOOK_LINKS], FieldSubject(wording), rows).fitted(wide=False)
+    table = build_table(layout[layout_keys.BOOK_LINKS], FieldSubject(wording), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
 def _targets_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     return _chapter_with_subchapters(
-        layout, layout[keys.BOOK_TARGETS], numbered_subjects(wording, wording.content.every(Target))
+        layout, layout[layout_keys.BOOK_TARGETS], numbered_subjects(wording, wording.content.every(Target))
     )
 
 
@@ -202,7 +206,7 @@ def _issues_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     """Return the chapter of issues. It also lists the projects without an issue, so that the totals add up."""
     issues = group_projects_by_issue(wording, layout)
     chapter = _chapter_with_subchapters(
-        layout, layout[keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid]
+        layout, layout[layout_keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid]
     )
     others = [project for issue, projects in issues if not issue.item.uid for project in projects]
     if chapter.parts and others:
@@ -216,13 +220,13 @@ def _issues_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
 
 
 def _chapter_with_subchapters(
-    layout: Layout, section: keys.Section, subchapter_subjects: Sequence[FieldSubject]
+    layout: Layout, section: layout_keys.Section, subchapter_subjects: Sequence[FieldSubject]
 ) -> _Chapter:
     """Return a chapter in which each subject has a subchapter of texts, indicators and project totals."""
     parts = []
     for subject in subchapter_subjects:
         passages: list[Passage] = []
-        for key in (keys.LINE, keys.LIST):
+        for key in (layout_keys.LINE, layout_keys.LIST):
             for label, text in section[key]:
                 if (filled_text := fill_text_or_dash(text, subject)) != NOTHING:
                     lines = filled_text.split("\n")
@@ -231,11 +235,11 @@ def _chapter_with_subchapters(
                     list_paragraphs = numbered_list(
                         [[Run(text=without_number(line))] for line in lines], subject.words.style
                     )
-                    passages += list_paragraphs if key == keys.LIST else _plain_paragraphs(lines)
+                    passages += list_paragraphs if key == layout_keys.LIST else _plain_paragraphs(lines)
         passages += _indicator_passages(subject.words, layout, subject.words.content.within(subject.item.uid))
         if subject.projects:
             passages += [
-                heading(keys.PROJECTS),
+                heading(layout_keys.PROJECTS),
                 *_plain_paragraphs(
                     [
                         fill_text_or_dash(_ISSUE_PROJECTS_TEXT, subject).replace("\n", " "),
@@ -243,7 +247,7 @@ def _chapter_with_subchapters(
                     ]
                 ),
             ]
-        parts.append(_Chapter(fill_text(section[keys.TITLE][0][0], subject), passages, has_number=False))
+        parts.append(_Chapter(fill_text(section[layout_keys.TITLE][0][0], subject), passages, has_number=False))
     return _Chapter("", [], parts)
 
 
@@ -276,17 +280,19 @@ def _indicator_passages(wording: ContentFormatter, layout: Layout, items: Sequen
         elif not actual_years or not _has_measured_baseline(body):
             without_targets.append(indicator)
     if without_targets:
-        first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
-        columns = {keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
+        first, *others = layout[layout_keys.BOOK_INDICATORS][layout_keys.COLUMN]
+        columns = {layout_keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
         yield build_table(columns, FieldSubject(wording), numbered_subjects(wording, without_targets)).fitted(
             wide=False
         )
     for name, indicators, table_years in (
-        (keys.BOOK_INDICATORS, with_targets, years),
-        (keys.BOOK_RESULTS, with_actuals, sorted(all_actual_years)),
+        (layout_keys.BOOK_INDICATORS, with_targets, years),
+        (layout_keys.BOOK_RESULTS, with_actuals, sorted(all_actual_years)),
     ):
         if indicators:
-            yield from (heading(fill_text(title, FieldSubject(wording))) for (title,) in layout[name][keys.TITLE])
+            yield from (
+                heading(fill_text(title, FieldSubject(wording))) for (title,) in layout[name][layout_keys.TITLE]
+            )
             yield from _tables_by_years(layout[name], numbered_subjects(wording, indicators), table_years)
     yield from (
         Paragraph([Run(text=text)], role="source") for indicator in items if (text := _baseline_source(indicator.body))
@@ -308,7 +314,7 @@ def _has_measured_baseline(body: Indicator) -> bool:
     )
 
 
-def _tables_by_years(section: keys.Section, rows: Sequence[FieldSubject], years: Sequence[int]) -> list[Table]:
+def _tables_by_years(section: layout_keys.Section, rows: Sequence[FieldSubject], years: Sequence[int]) -> list[Table]:
     """Return a table for each group of years, with smaller groups if the text would be too small."""
     tables: list[Table] = []
     for max_years in _YEARS_PER_TABLE:
@@ -330,9 +336,9 @@ def _projects_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
     rows = [project for _issue, projects in group_projects_by_issue(wording, layout) for project in projects]
     rows.sort(key=lambda project: wording.content.places.get(project.item.parent or "", 0))
     whole = FieldSubject(wording, projects=[project.item for project in rows])
-    table = build_table(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
+    table = build_table(layout[layout_keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
     used_set_uids = {project.item.parent for project in rows}
-    notes = [fill_text(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
+    notes = [fill_text(text, whole) for (text,) in layout[layout_keys.BOOK][layout_keys.EMPTY]]
     empty_set_lines = (
         " ".join([project_set.body.name, *notes])
         for project_set in wording.content.every(ProjectSet)
@@ -344,10 +350,10 @@ def _projects_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
 
 
 _CHAPTER_BUILDERS: Final[Mapping[str, Callable[[ContentFormatter, Layout], _Chapter]]] = {
-    keys.BOOK_INDICATORS: _data_chapter,
-    keys.BOOK_NEEDS: _needs_chapter,
-    keys.BOOK_TARGETS: _targets_chapter,
-    keys.BOOK_ISSUES: _issues_chapter,
-    keys.BOOK_PROJECTS: _projects_chapter,
-    keys.BOOK_LINKS: _links_chapter,
+    layout_keys.BOOK_INDICATORS: _data_chapter,
+    layout_keys.BOOK_NEEDS: _needs_chapter,
+    layout_keys.BOOK_TARGETS: _targets_chapter,
+    layout_keys.BOOK_ISSUES: _issues_chapter,
+    layout_keys.BOOK_PROJECTS: _projects_chapter,
+    layout_keys.BOOK_LINKS: _links_chapter,
 }
