@@ -11,4 +11,6 @@ def files_with(pattern):
 
 
 def test_only_the_driver_searches_for_alternatives_and_reports_questions():
-    assert files_with(r"= Search\(|code=Code\.QUESTION") == ["workflows/imports/readers/pipeline/driver.py"]
+    assert files_with(r"= InterpretationSearch\(|code=Code\.QUESTION") == [
+        "workflows/imports/readers/pipeline/driver.py"
+    ]

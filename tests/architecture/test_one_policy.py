@@ -12,8 +12,14 @@ import pytest
 from workflows.organization.roles import ROLES
 
 WEB = Path(__file__).resolve().parents[2] / "web"
-OF_THE_POLICY = {"ADMIN", "ADMINISTRATOR", "AUDITOR", "CYCLE_DESK", "HEADS", "DECIDING", "BESIDE_ADMIN"}
-OF_THE_POLICY |= {"who_may", "choosers", "drafters_of", "appointing", "first_positions"}
+OF_THE_POLICY = {"ADMIN", "ADMINISTRATOR", "AUDITOR", "CYCLE_DESK", "HEADS", "DECIDING", "EXTRA_POSITION_BY_ACTION"}
+OF_THE_POLICY |= {
+    "positions_allowed_to",
+    "choosing_positions",
+    "drafters_of",
+    "appointing_positions",
+    "first_positions",
+}
 HELD = {"groups", "all_groups", "role", "roles", "capacity"}
 OF_SETS = {"isdisjoint", "intersection", "issubset", "issuperset", "startswith"}
 MAY_HAVE_ONE = re.compile(rf"""\b({"|".join(OF_THE_POLICY)})\b|["']({"|".join(ROLES)})["'@]""")
@@ -42,7 +48,7 @@ def copies(source: str) -> Iterator[int]:
         "any(held.role == ADMINISTRATOR for held in capacities)",
         "user.capacity.role != 'cluster_office'",
         "f'governor@{unit}' in groups",
-        "who_may('start').isdisjoint(user.actor.groups)",
+        "positions_allowed_to('start').isdisjoint(user.actor.groups)",
         "groups & {roles.AUDITOR}",
     ],
 )

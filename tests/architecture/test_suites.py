@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support import suites
-from tests.support.speedups import sampling as turns
+from tests.support.speedups import sampling
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]
@@ -32,33 +32,33 @@ GROUPED = (
 
 
 @pytest.fixture(autouse=True)
-def sampling(monkeypatch):
-    monkeypatch.setattr(turns, "IN_FULL", False)
-    monkeypatch.setattr(turns, "counts", Counter())
+def sampled_run(monkeypatch):
+    monkeypatch.setattr(sampling, "IN_FULL", False)
+    monkeypatch.setattr(sampling, "counts", Counter())
 
 
 def test_different_commits_reach_every_combination_of_nested_samples(monkeypatch):
     reached = set()
     for commit in range(200):
-        monkeypatch.setattr(turns, "SEED", f"{commit:08x}")
-        reached |= {(*turns.sample_cases(range(6), "route", every=6), *turns.sample_cases("ab", "body", every=2))}
+        monkeypatch.setattr(sampling, "SEED", f"{commit:08x}")
+        reached |= {(*sampling.sample_cases(range(6), "route", every=6), *sampling.sample_cases("ab", "body", every=2))}
 
     assert reached == set(itertools.product(range(6), "ab"))
 
 
 def test_one_seed_repeats_its_sample_and_counts_the_rest():
-    first = turns.sample_cases(range(12), "routes", every=4)
+    first = sampling.sample_cases(range(12), "routes", every=4)
 
-    assert (len(first), turns.counts["cases"]) == (3, 9)
-    assert turns.sample_cases(range(12), "routes", every=4) == first
+    assert (len(first), sampling.counts["cases"]) == (3, 9)
+    assert sampling.sample_cases(range(12), "routes", every=4) == first
 
 
 def test_a_full_run_leaves_nothing_out(monkeypatch):
-    monkeypatch.setattr(turns, "IN_FULL", True)
+    monkeypatch.setattr(sampling, "IN_FULL", True)
 
-    assert turns.one_of_each("aab", "letters", kind=str) == ["a", "a", "b"]
-    assert turns.is_sampled("any", every=1000)
-    assert turns.counts.total() == 0
+    assert sampling.one_of_each("aab", "letters", kind=str) == ["a", "a", "b"]
+    assert sampling.is_sampled("any", every=1000)
+    assert sampling.counts.total() == 0
 
 
 def test_only_scenarios_that_also_run_on_sqlite_are_sampled_on_postgresql(monkeypatch):
@@ -73,14 +73,14 @@ def test_only_scenarios_that_also_run_on_sqlite_are_sampled_on_postgresql(monkey
     left_out = suites.unsampled_scenarios(tests)
 
     assert (len(left_out), left_out <= repeats) == (6, True)
-    monkeypatch.setattr(turns, "IN_FULL", True)
+    monkeypatch.setattr(sampling, "IN_FULL", True)
     assert suites.unsampled_scenarios(tests) == set()
 
 
 def test_sources_without_git_have_a_seed(monkeypatch):
     monkeypatch.setenv("PATH", "")
 
-    assert turns.commit_of(ROOT) == "0"
+    assert sampling.commit_of(ROOT) == "0"
 
 
 def test_every_rule_names_an_existing_test():

@@ -184,9 +184,11 @@ def guarded_writes():
     return INDIRECTLY_GUARDED | {
         (module, node.name)
         for module, source in sources().items()
-        if " guard(" in source
+        if " enforce_two_person_rule(" in source
         for node in ast.parse(source).body
-        if isinstance(node, ast.FunctionDef) and node.name != "guard" and " guard(" in ast.unparse(node)
+        if isinstance(node, ast.FunctionDef)
+        and node.name != "enforce_two_person_rule"
+        and " enforce_two_person_rule(" in ast.unparse(node)
     }
 
 
@@ -204,7 +206,7 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
 @pytest.mark.parametrize(
     "source",
     [
-        "from workflows.deadlines.due_dates.escalation_policy_changes import save_ladder as save",
+        "from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy as save",
         "from workflows.plans.documents import form_versions\nform_versions.add_version()",
         "import workflows.deadlines.recalculation\nworkflows.deadlines.recalculation.announce()",
     ],

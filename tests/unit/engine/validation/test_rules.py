@@ -15,7 +15,7 @@ ELSEWHERE = {
     # whole bundles: test_gate.py
     "no_process_file", "too_many_files", "too_many_problems", "too_many_warnings", "duplicate_process",
     "form_json", "duplicate_form", "decision_twice",
-    # files that cannot be opened: tests/web/test_cli_validate.py
+    # files that cannot be opened: tests/web/cli/processes/test_validate.py
     "file_missing",
     # what only a deployment can find: tests/integration/engine/deployment/test_deployments.py
     "start_event_value",

@@ -49,12 +49,12 @@ def _reasons_of_feel() -> Iterator[str]:
     for path in sorted(Path(feel.__file__).parent.glob("*.py")):
         for call in ast.walk(ast.parse(path.read_text("utf-8"))):
             called = ast.unparse(call.func).rpartition(".")[2] if isinstance(call, ast.Call) else ""
-            if called in {"FeelSyntaxError", "wrong"}:
+            if called in {"FeelSyntaxError", "syntax_error"}:
                 parts = getattr(call.args[0], "values", call.args[:1])
                 said = "".join(part.value if isinstance(part, ast.Constant) else "7" for part in parts)
-                if called == "wrong":
+                if called == "syntax_error":
                     yield from (f"Expected {said}, but {found}" for found in ("got 7", "the expression ends"))
-                elif said != "Expected 7, but 7":  # that is `wrong` itself
+                elif said != "Expected 7, but 7":  # that is `syntax_error` itself
                     yield said
 
 
