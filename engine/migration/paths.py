@@ -150,7 +150,7 @@ class Paths:
 
 
 def _exits(process: Process, element: Element, settled: Mapping[str, bool]) -> Exits:
-    """Apply the rules of `interpreter.flows.flows_out` to conditions that are true, false or unknown."""
+    """Apply the rules of `select_outgoing_flows` to conditions that are true, false or unknown."""
     flows = [process.flows[flow_id] for flow_id in element.outgoing]
     targets = {flow.id: flow.target for flow in flows}
     if element.kind is ElementKind.PARALLEL_GATEWAY:

@@ -57,7 +57,7 @@ class StoredImport(Base):
     sha256: Mapped[Txt | None]  # the hash of the file
     revision: Mapped[int]  # increases each time the file is read again or applied
     source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the masked cells
-    choices: Mapped[Txt]  # JSON: the user's `Choices`
+    choices: Mapped[Txt]  # JSON: the user's choices
     recalled: Mapped[Txt | None]  # JSON: the remembered choices that fitted the file
     interpretation: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON
     content: Mapped[Txt] = mapped_column(deferred=True)  # JSON: the rows, in the format of its kind

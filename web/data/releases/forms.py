@@ -29,7 +29,7 @@ _COLUMN_CODE: Final = re.compile(r"[\w.-]+", re.ASCII)
 
 
 class TermsForm(EditForm[Sequence[Measure]]):
-    """The names and terms of some measures. Its keys are `name`, `unit` and the fields of `Terms`, with a suffix."""
+    """The names and terms of some measures. Its keys are `name`, `unit` and the `ReleaseTerms` fields, suffixed."""
 
     name_prefix = "v:"
     merges = False  # Saving publishes exactly what the preview showed.

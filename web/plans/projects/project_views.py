@@ -124,7 +124,7 @@ def render_project_page(
     template: str = "projects/project.html",
     **context: Any,
 ) -> str:
-    """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
+    """Render a project's page. After a conflicting save, the form has the values from `left`."""
     content = space.content
     plan_provinces = provinces_around(space.document.unit)
     options = {kind: link_choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}

@@ -115,7 +115,7 @@ class AgendaItem(Base):
     meeting_id: Mapped[Ref] = mapped_column(ForeignKey("committee_meeting.id"), index=True)
     section: Mapped[int] = mapped_column(default=AgendaSection.DECISION.value)
     position: Mapped[int]
-    source: Mapped[Txt] = mapped_column(index=True)  # the key of its `Matter`
+    source: Mapped[Txt] = mapped_column(index=True)  # the key of its `PendingItem`
     title: Mapped[Txt]
     summary: Mapped[Txt]
     shown: Mapped[Txt]  # identifies the edition or figures presented to the committee

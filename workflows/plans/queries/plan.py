@@ -60,7 +60,7 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
-    standing: str  # see workflows.plans.tracking.plan_status.standings_of
+    standing: str  # see workflows.plans.tracking.plan_status.plan_statuses
 
     @property
     def awaits_circular(self) -> bool:
