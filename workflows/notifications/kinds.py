@@ -77,7 +77,7 @@ class MessageKind(StrEnum):
     `own` (the recipient is the substitute). `away` names the absent person in a message to their office that the
     substitute is leaving. `ended` is set if someone ended the order early.
 
-    `way_in` has `what` (a `AccountChangeKind`), `by` (a person ID, empty for the operator) and `approved_by` (equal to
+    `way_in` has `what` (an `AccountChangeKind`), `by` (a person ID, empty for the operator) and `approved_by` (equal to
     `by` if one person acted alone).
 
     Account messages have `account` (the sign-in name), `until` (when the link expires), `to` (the email address) and

@@ -21,7 +21,7 @@ from workflows.plans.content.objects.codec import dumps, plain
 class ContentEditor:
     """A simulated user of the content pages.
 
-    A method that returns an `TimedAction` has already opened the page and prepared the input. The returned function
+    A method that returns a `TimedAction` has already opened the page and prepared the input. The returned function
     sends the request that the user waits for, so that only this request is timed.
     """
 

@@ -68,7 +68,7 @@ class WaitsForAnother(Exception):
 
 
 class TranslatedDifference(NamedTuple):
-    """A `ApprovalDifference` in the reader's language."""
+    """An `ApprovalDifference` in the reader's language."""
 
     item: str
     before: str

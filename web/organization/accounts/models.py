@@ -222,7 +222,7 @@ class AccountAction(Base):
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     person_id: Mapped[str] = mapped_column(String(64), index=True)  # the account's owner
-    kind: Mapped[str] = mapped_column(String(20))  # a `AccountChangeKind`, or an action kind from account_log.py
+    kind: Mapped[str] = mapped_column(String(20))  # an `AccountChangeKind`, or an action kind from account_log.py
     actor: Mapped[str] = mapped_column(String(64), index=True)
     approved_by: Mapped[str] = mapped_column(String(64), index=True)  # the actor, if there was no second person
     operator: Mapped[str] = mapped_column(Text())  # for the command line: who was logged in to the server

@@ -33,7 +33,7 @@ class CycleProjectFilter:
     text: str = ""  # words of the project's or the office's name
     area: str = ""  # a region, a cluster with its provinces, or a province
     part: int | None = None
-    outcome: str = ""  # An `ScreeningOutcome` or `UNSCREENED`, which at least one activity must have.
+    outcome: str = ""  # A `ScreeningOutcome` or `UNSCREENED`, which at least one activity must have.
 
 
 class CycleTotals(NamedTuple):
