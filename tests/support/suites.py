@@ -56,9 +56,14 @@ def unsampled_scenarios(tests: set[str]) -> set[str]:
             and on_sqlite in tests
         ):
             modules.setdefault(name.partition("::")[0], []).append(test)
-    left_out = set()
-    for module, repeats in modules.items():
-        left_out |= set(repeats) - set(sampling.sample_cases(repeats, module, every=4))
+    return _unsampled(modules)
+
+
+def _unsampled(groups: dict[str, list[str]]) -> set[str]:
+    """Return the tests that are left out when each group keeps a quarter of its tests, and at least one."""
+    left_out: set[str] = set()
+    for name, tests in groups.items():
+        left_out |= set(tests) - set(sampling.sample_cases(sorted(tests), name, every=4))
     return left_out
 
 
@@ -127,7 +132,7 @@ def _parameters(item: pytest.Item) -> dict[str, object]:
 
 def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
     """Yield the PostgreSQL tests that this run leaves out."""
-    cases: dict[str, list[pytest.Item]] = {}
+    cases: dict[str, list[str]] = {}
     for item in items:
         parameters = _parameters(item)
         if parameters.get("database_url", parameters.get("opened")) != "postgresql":
@@ -135,6 +140,6 @@ def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
         if item.get_closest_marker("repeats_sql"):
             yield item
         elif item.get_closest_marker("cases_repeat_sql"):
-            cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
-    for name, alike in cases.items():
-        yield from set(alike) - set(sampling.sample_cases(sorted(alike, key=lambda item: item.nodeid), name, every=4))
+            cases.setdefault(item.nodeid.partition("[")[0], []).append(item.nodeid)
+    left_out = _unsampled(cases)
+    yield from (item for item in items if item.nodeid in left_out)

@@ -10,9 +10,10 @@ from urllib.parse import parse_qsl, urlencode
 from flask import abort, request, url_for
 from werkzeug.datastructures import MultiDict
 
+from workflows.core.database.ids import MAX_ID
+
 PAGE_SIZE: Final = 50
 _MAX_PAGE: Final = 1_000_000
-_MAX_ID: Final = 2**63 - 1  # the largest integer that the databases accept
 T = TypeVar("T")
 
 
@@ -80,7 +81,7 @@ def int_cursor(parameter: str, values: Mapping[str, str] | None = None, *, stric
     text = (request.args if values is None else values).get(parameter, "")
     if not (text.isascii() and text.isdecimal()):
         return None
-    if len(text) <= len(str(_MAX_ID)) and int(text) <= _MAX_ID:
+    if len(text) <= len(str(MAX_ID)) and int(text) <= MAX_ID:
         return int(text)
     if strict:
         abort(404)

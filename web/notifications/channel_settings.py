@@ -28,6 +28,7 @@ from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
 from web.notifications.line_account import handle_line_event, line_account_url, send_replies
 from web.notifications.preferences import LINE_CODE, OneTimeValues, enable_channel, settings_page
+from workflows.core.database.ids import MAX_ID
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import (
@@ -37,7 +38,6 @@ from workflows.notifications.preference_commands import (
     remove_address,
 )
 
-LARGEST_ID: Final = 2**63 - 1
 MAX_KEY_LENGTH: Final = 200
 MAX_EVENTS: Final = 100
 MAX_EVENTS_BYTES: Final = 256 * 1024
@@ -155,7 +155,7 @@ def remove() -> AnyResponse:
     raw_id = request.form.get("address", "")
     address_id = int(raw_id) if raw_id.isascii() and raw_id.isdecimal() else 0
     person = current_user.person_id
-    if transact(lambda uow: remove_address(uow.session, person, min(address_id, LARGEST_ID))):
+    if transact(lambda uow: remove_address(uow.session, person, min(address_id, MAX_ID))):
         flash(_("Removed. Nothing more will be sent there."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 

@@ -26,6 +26,7 @@ from web.core.task_panels.registry import TaskSubject
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.core.text.translated_names import translated
 from web.notifications.messages.sentences import CHANNELS
+from workflows.core.database.ids import MAX_ID
 from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
@@ -46,7 +47,6 @@ from workflows.organization.roles import ADMINISTRATOR
 PAGE: Final = 25
 OVERDUE_AFTER: Final = dt.timedelta(minutes=5)
 MAX_NAME_LENGTH: Final = 100
-LARGEST_ID: Final = 2**63 - 1
 blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
 
 
@@ -110,7 +110,7 @@ def again() -> Response:
 
     def resend_selected(uow: UnitOfWork) -> int:
         count = 0
-        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= LARGEST_ID][:PAGE]:
+        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= MAX_ID][:PAGE]:
             try:
                 send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1

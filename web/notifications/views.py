@@ -30,6 +30,7 @@ from web.notifications.messages.sentences import (
     is_owner,
     still_waiting,
 )
+from workflows.core.database.ids import MAX_ID
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
 from workflows.notifications.messages import (
@@ -46,7 +47,6 @@ from workflows.plans.tracking.decision_notifications import NextAction
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 PAGE = 30
-LARGEST_ID = 2**63 - 1
 
 
 @blueprint.get("")
@@ -111,7 +111,7 @@ def follow(message_id: int) -> AnyResponse:
 def read_one(message_id: int) -> AnyResponse:
     """Mark one message as read."""
     with unit_of_work() as uow:
-        mark_read(uow.session, current_user.person_id, min(message_id, LARGEST_ID), now=uow.now)
+        mark_read(uow.session, current_user.person_id, min(message_id, MAX_ID), now=uow.now)
     return redirect(url_for("notifications.index", **_list_parameters()), code=303)
 
 
@@ -127,9 +127,7 @@ def read_all() -> AnyResponse:
 
 
 def _own_message(read: Reading, message_id: int) -> NotificationMessage | None:
-    messages = list_notifications(
-        read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1
-    )
+    messages = list_notifications(read.session, current_user.person_id, limit=1, before=min(message_id, MAX_ID - 1) + 1)
     return messages[0] if messages and messages[0].id == message_id else None
 
 

@@ -7,6 +7,7 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
+from workflows.core.database.ids import is_valid_id
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
 from workflows.organization.authority import administers, is_auditor
@@ -71,7 +72,7 @@ def access_of(session: Session, actor: Actor, now: dt.datetime) -> DataAccess:
 
 def readable_measure(session: Session, measure_id: int, access: DataAccess) -> Measure:
     """Return a measure, or raise `MeasureNotFound` if it does not exist or the person may not read it."""
-    measure = session.get(Measure, measure_id) if 0 < measure_id < 2**63 else None
+    measure = session.get(Measure, measure_id) if is_valid_id(measure_id) else None
     if measure is None or not access.may_read(measure.catalogue):
         raise MeasureNotFound(measure_id=measure_id)
     return measure

@@ -18,6 +18,7 @@ from web.core.task_panels.slots import Contribution
 from web.participation.stakeholders.layout import unit_frame, writable_frame
 from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_draft, sent_version
 from web.processes.tasks.page import read_form
+from workflows.core.database.ids import MAX_ID
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.thai import tidy
 from workflows.participation.opinions.rounds import find_round_of_task
@@ -130,7 +131,7 @@ def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]
 
 def _find_consultation_and_task(read: Reading, unit: str, consultation_id: int) -> tuple[Consultation, Task | None]:
     """Return a unit's consultation, and the open task that plans its meeting or signs its invitation."""
-    consultation = read.session.get(Consultation, consultation_id) if consultation_id < 2**63 else None
+    consultation = read.session.get(Consultation, consultation_id) if consultation_id <= MAX_ID else None
     if consultation is None or read.session.get_one(Document, consultation.document_id).unit != unit:
         abort(404)
     if not consultation.process_instance_id:

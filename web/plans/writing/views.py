@@ -31,6 +31,7 @@ from web.plans.writing import labels
 from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
 from web.plans.writing.page import WorkspaceView
 from workflows.core.charts import Line, LineChart, Point
+from workflows.core.database.ids import MAX_ID
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.richtext.plain_text import as_lines
 from workflows.imports.readers.values.areas import names_within
@@ -252,7 +253,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
 
 def id_from_request(name: str) -> int:
     """Return the ID in a request field, limited to the database's integer range, or 0 if there is none."""
-    return min(max(request.values.get(name, 0, type=int), 0), 2**63 - 1)
+    return min(max(request.values.get(name, 0, type=int), 0), MAX_ID)
 
 
 def visible_plan_key(cycle: str, unit: str) -> str:

@@ -13,12 +13,12 @@ from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, EntryError, TypedRepair, has_words
 from web.core.http.double_submit import submission_key
 from web.processes.repairs.skipped_answers import SkippedStepForm
+from workflows.core.database.ids import MAX_ID
 from workflows.processes.repairs import RepairRequested
 
 TIME_FIELD_PREFIX: Final = "time:"
 ACTIONS_WITH_TARGET: Final = frozenset({RepairAct.MOVE, RepairAct.REPEAT})
 ACTIONS_ENDING_STEPS: Final = ACTIONS_WITH_TARGET | {RepairAct.SKIP, RepairAct.DROP}
-_LARGEST_ID: Final = 2**63 - 1
 
 
 @dataclass(slots=True, kw_only=True)
@@ -48,7 +48,7 @@ class InstanceRepairForm(TypedRepair):
         if repair.act is RepairAct.LEAVE_OUT:
             repair.act = RepairAct.SKIP
         repair.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
-        repair.incident = min(form.get("incident", 0, type=int), _LARGEST_ID)
+        repair.incident = min(form.get("incident", 0, type=int), MAX_ID)
         repair.times = {
             name.removeprefix(TIME_FIELD_PREFIX): TimeChoice(value)
             for name, value in form.items()

@@ -11,6 +11,7 @@ from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.core.database.command_context import Context
+from workflows.core.database.ids import is_valid_id
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.permissions import PlanningOfficeAccess
 
@@ -50,7 +51,7 @@ def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
 
 def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole: bool = True) -> BudgetYear:
     """Return a year, or raise `BudgetNotFound`. Unless `whole` is set, owning one of its projects is enough."""
-    year = session.get(BudgetYear, year_id) if 0 < year_id < 2**63 else None
+    year = session.get(BudgetYear, year_id) if is_valid_id(year_id) else None
     if year and access.may_read(year.unit):
         return year
     if year and not whole and session.scalar(select(YearProject.id).where(access.projects(year)).limit(1)):
@@ -61,7 +62,7 @@ def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole
 def readable_project(session: Session, year: BudgetYear, project_id: int, access: BudgetAccess) -> YearProject:
     """Return a project of a year, or raise `BudgetNotFound`."""
     query = select(YearProject).where(access.projects(year), YearProject.id == project_id)
-    project = session.scalar(query) if 0 < project_id < 2**63 else None
+    project = session.scalar(query) if is_valid_id(project_id) else None
     if project is None:
         raise BudgetNotFound(project_id=project_id)
     return project

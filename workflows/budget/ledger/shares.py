@@ -18,6 +18,7 @@ from workflows.budget.ledger.lines import Portion, assigned_lines, statement_is_
 from workflows.budget.ledger.models import LedgerStatement, Share, StatementLine, YearActivity
 from workflows.budget.ledger.states import LedgerAction
 from workflows.core.database.command_context import Context
+from workflows.core.database.ids import is_valid_id
 
 Shares = Mapping[int, int | Portion]
 
@@ -31,7 +32,7 @@ def confirm_shares(
     """
     writable_year(uow, year_id)
     statement_ids = select(StatementLine.statement_id).where(
-        StatementLine.id.in_([line_id for line_id in shares if 0 < line_id < 2**63])
+        StatementLine.id.in_([line_id for line_id in shares if is_valid_id(line_id)])
     )
     query = select(LedgerStatement).where(
         LedgerStatement.year_id == year_id, LedgerStatement.id.in_(statement_ids), statement_is_valid()

@@ -28,6 +28,7 @@ from workflows.budget.ledger.lines import statement_is_valid
 from workflows.budget.ledger.models import LedgerStatement, StatementLine, Withdrawal
 from workflows.budget.ledger.shares import Shares, append_shares
 from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
+from workflows.core.database.ids import is_valid_id
 
 MAX_LINES: Final = 10_000
 
@@ -133,7 +134,7 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
 
 def statement_of(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
     """Return a statement of a year, or raise `BudgetNotFound`."""
-    statement = session.get(LedgerStatement, statement_id) if 0 < statement_id < 2**63 else None
+    statement = session.get(LedgerStatement, statement_id) if is_valid_id(statement_id) else None
     if statement is None or statement.year_id != year_id:
         raise BudgetNotFound(statement_id=statement_id)
     return statement

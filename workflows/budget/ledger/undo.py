@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
@@ -16,15 +16,15 @@ from workflows.budget.ledger.models import LedgerStatement, Withdrawal
 from workflows.budget.ledger.statements import withdraw_statement
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import ApprovalDifference, dry_run, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.differences import dry_run
+from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
-class UndoBudgetImport(UndoImport):
+class UndoBudgetImport(UndoByWithdrawal):
     """Withdraw the statement. The ledger refuses this if its money is reserved or has been moved."""
 
     kind: ClassVar[str] = "undo_budget_import"
@@ -44,14 +44,6 @@ class UndoBudgetImport(UndoImport):
         with dry_run(uow), protect_funds_in_use(uow, year_id):  # Raises `FundsInUse` before the user confirms.
             uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
         return []
-
-    @override
-    def written_items(self, _uow: UnitOfWork, _stored: StoredImport, /) -> dict[str, str]:
-        return {}
-
-    @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

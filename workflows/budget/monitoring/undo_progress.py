@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
@@ -23,15 +23,15 @@ from workflows.budget.monitoring.reports.recording import withdraw_reports
 from workflows.budget.monitoring.reports.status import reports_in_force
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import ApprovalDifference, dry_run, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.differences import dry_run
+from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
-class UndoProgressImport(UndoImport):
+class UndoProgressImport(UndoByWithdrawal):
     """Withdraw the statements and reports, and drop the added projects."""
 
     kind: ClassVar[str] = "undo_progress_import"
@@ -74,14 +74,6 @@ class UndoProgressImport(UndoImport):
                 for statement in imported
             )
         return [Dependency(Use.EDITED, session.get_one(YearProject, key).name) for key in sorted(used)]
-
-    @override
-    def written_items(self, _uow: UnitOfWork, _stored: StoredImport, /) -> dict[str, str]:
-        return {}
-
-    @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

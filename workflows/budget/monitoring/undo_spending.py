@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
@@ -13,15 +13,14 @@ from workflows.budget.monitoring.national.imports import ReportRecord
 from workflows.budget.monitoring.national.models import SpendingReport
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
-class UndoSpendingImport(UndoImport):
+class UndoSpendingImport(UndoByWithdrawal):
     """Withdraw the report with its targets, so that the previous one counts again."""
 
     kind: ClassVar[str] = "undo_spending_import"
@@ -36,14 +35,6 @@ class UndoSpendingImport(UndoImport):
         if load_undo_record(stored, ReportRecord).report_id is None:
             raise NothingToUndo
         return []
-
-    @override
-    def written_items(self, _uow: UnitOfWork, _stored: StoredImport, /) -> dict[str, str]:
-        return {}
-
-    @override
-    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

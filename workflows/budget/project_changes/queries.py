@@ -15,6 +15,7 @@ from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
 from workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
 from workflows.budget.project_changes.values import ChangeState, ProjectDifference
+from workflows.core.database.ids import is_valid_id
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +61,7 @@ def readable_changes(year: BudgetYear, access: BudgetAccess, project_uid: str = 
 
 def readable_change(session: Session, change_id: int, access: BudgetAccess) -> tuple[ProjectChange, BudgetYear]:
     """Return a change with its year, or raise `BudgetNotFound`."""
-    if 0 < change_id < 2**63 and (change := session.get(ProjectChange, change_id)):
+    if is_valid_id(change_id) and (change := session.get(ProjectChange, change_id)):
         year = session.get_one(BudgetYear, change.year_id)
         if session.scalar(readable_changes(year, access).filter_by(id=change_id)):
             return change, year

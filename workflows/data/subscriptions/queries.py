@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.ids import MAX_ID
 from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions.errors import SubscriptionNotFound
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
@@ -47,7 +48,7 @@ def managed_subscription(
     session: Session, subscription_id: int, access: DataAccess, *, lock: bool = False
 ) -> Subscription:
     """Return a subscription that the person manages, or raise `SubscriptionNotFound`."""
-    query = select(Subscription).filter_by(id=min(subscription_id, 2**63 - 1))
+    query = select(Subscription).filter_by(id=min(subscription_id, MAX_ID))
     subscription = session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
     if subscription is None or not access.may_manage(subscription.catalogue):
         raise SubscriptionNotFound

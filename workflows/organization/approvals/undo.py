@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import abstractmethod
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
@@ -23,7 +23,7 @@ from workflows.imports.undo import (
     require_unused,
 )
 from workflows.organization.approvals.commands import REGISTERED, ChangeCommand
-from workflows.organization.approvals.differences import CodedValue
+from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -104,6 +104,19 @@ class UndoImport(ChangeCommand[None]):
         if stored_import is None or stored_import.kind not in self.imports:
             raise UndoUnavailable
         return stored_import
+
+
+@dataclass(frozen=True, slots=True)
+class UndoByWithdrawal(UndoImport):
+    """Undo an import that added statements or reports, by withdrawing all of them."""
+
+    @override
+    def written_items(self, _uow: UnitOfWork, _stored_import: StoredImport, /) -> dict[str, str]:
+        return {}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
+        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
 
 
 def undo_command(stored_import: StoredImport, *, operator: str = "") -> UndoImport:

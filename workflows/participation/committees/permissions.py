@@ -9,6 +9,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
+from workflows.core.database.ids import is_valid_id
 from workflows.organization.geography import clusters
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import group, split_group
@@ -54,7 +55,7 @@ def readable_pack(session: Session, meeting: Meeting, access: ParticipationAcces
 
 def readable_meeting(session: Session, meeting_id: int, access: ParticipationAccess) -> Meeting:
     """Return a meeting, or raise `MeetingNotFound`."""
-    if not 0 < meeting_id < 2**63 or (meeting := session.get(Meeting, meeting_id)) is None:
+    if not is_valid_id(meeting_id) or (meeting := session.get(Meeting, meeting_id)) is None:
         raise MeetingNotFound
     access.require_read(meeting.unit)
     return meeting

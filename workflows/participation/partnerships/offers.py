@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 import engine
 from engine import UnitOfWork
 from workflows.core.database.handler_context import ActorContext
+from workflows.core.database.ids import MAX_ID, is_valid_id
 from workflows.organization.assignees import SUPPORT_OFFER
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
@@ -67,7 +68,7 @@ def count(session: Session, unit: str, state: OfferState) -> int:
 
 def readable_offer(session: Session, unit: str, offer_id: int, access: PlanningOfficeAccess) -> Offer:
     """Return an offer to the unit's planners."""
-    offer = session.get(Offer, offer_id) if 0 < offer_id < 2**63 else None
+    offer = session.get(Offer, offer_id) if is_valid_id(offer_id) else None
     if offer is None or offer.unit != unit or not access.may_write(unit):
         raise PartnershipNotFound
     return offer
@@ -96,7 +97,7 @@ def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
     """Decline the held offers, except those that arrived after the one with the id `up_to`."""
     access_of(uow).require_write(unit)
     held_offers = (
-        update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, 2**63 - 1)))
+        update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, MAX_ID)))
     )
     uow.session.execute(held_offers.values(state=OfferState.DECLINED, decided_at=uow.now))
 

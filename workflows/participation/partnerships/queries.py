@@ -10,6 +10,7 @@ from sqlalchemy import ColumnElement, Select, case, extract, func, select
 from sqlalchemy.orm import Session, contains_eager
 
 from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.core.database.ids import is_valid_id
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
 from workflows.core.money import format_thai_baht
 from workflows.organization.permissions import PlanningOfficeAccess
@@ -30,7 +31,7 @@ class CommitmentTotal(NamedTuple):
 
 def readable_partnership(session: Session, partnership_id: int, access: PlanningOfficeAccess) -> Partnership:
     """Return a partnership to the unit's staff, those above it, and the offices that own one of its commitments."""
-    partnership = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
+    partnership = session.get(Partnership, partnership_id) if is_valid_id(partnership_id) else None
     if partnership is None or not may_read(partnership, access):
         raise PartnershipNotFound
     return partnership

@@ -10,6 +10,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.ids import is_valid_id
 from workflows.organization.geography import cluster_of, provinces
 from workflows.participation.surveys.errors import SurveyNotFound
 from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
@@ -24,7 +25,7 @@ _RECENT: Final = dt.timedelta(days=365)
 
 def get_survey(session: Session, survey_id: int) -> Survey:
     """Return a survey, or raise `SurveyNotFound`."""
-    survey = session.get(Survey, survey_id) if 0 < survey_id < 2**63 else None
+    survey = session.get(Survey, survey_id) if is_valid_id(survey_id) else None
     if survey is None:
         raise SurveyNotFound
     return survey

@@ -9,6 +9,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.ids import is_valid_id
 from workflows.data.decisions import disagreements
 from workflows.data.models import Series, SeriesValue
 from workflows.data.permissions import DataAccess
@@ -28,7 +29,7 @@ def request_of_task(session: Session, task_id: str) -> DataRequest | None:
 
 def readable_request(session: Session, request_id: int, access: DataAccess) -> DataRequest | None:
     """Return a request if the user may read its catalogue, which also stores its answers."""
-    request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
+    request = session.get(DataRequest, request_id) if is_valid_id(request_id) else None
     return request if request is not None and access.may_read(request.catalogue) else None
 
 

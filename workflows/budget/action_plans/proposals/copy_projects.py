@@ -22,6 +22,7 @@ from workflows.plans.content.projects.amounts import requested
 from workflows.plans.content.projects.batches import ProjectBatch
 from workflows.plans.content.projects.lead_offices import leads_of
 from workflows.plans.content.projects.served_provinces import provinces_served
+from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.errors import PlanNotFound
 
@@ -52,6 +53,7 @@ class CandidateProject:
     # An existing proposal of the same name. Picking fills it in and adds no duplicate.
     namesake: Item[Project] | None
     unit: str  # The province or cluster that owns the plan.
+    is_in_cluster_plan: bool = False
 
     def is_led_by(self, share: OfficeShare | None) -> bool:
         """Return whether the office that `share` belongs to leads the project."""
@@ -75,9 +77,14 @@ class CandidateProject:
         return not has_owner and not names_administration(self.item.body.name)
 
 
-def list_candidate_projects(source: Content, plan: Content) -> list[CandidateProject]:
-    """Return the projects of the development plan `source` that can still be picked, in their order there."""
-    keys = source.of_projects(_name_key)
+def list_candidate_projects(
+    source: Content, plan: Content, in_cluster_plan: Collection[str] = ()
+) -> list[CandidateProject]:
+    """Return the projects of the development plan `source` that can still be picked, in their order there.
+
+    The projects `in_cluster_plan` are not due, because the cluster requests their money.
+    """
+    keys = source.of_projects(project_name_key)
     counts = Counter(keys.values())
     added_by_name = {
         key_of(proposal.body.name): proposal for proposal in plan.every(Project) if proposal.uid not in source.items
@@ -87,7 +94,10 @@ def list_candidate_projects(source: Content, plan: Content) -> list[CandidatePro
         key = keys[project.uid]
         namesake = added_by_name.get(key) if key and counts[key] == 1 else None
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
-            unpicked.append(_build_candidate(source, project, plan.frame.fiscal_year, namesake))
+            candidate = _build_candidate(source, project, plan.frame.fiscal_year, namesake)
+            if project.uid in in_cluster_plan:
+                candidate = replace(candidate, is_due=False, is_in_cluster_plan=True)
+            unpicked.append(candidate)
     return unpicked
 
 
@@ -114,10 +124,6 @@ def propose_from_plan(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> 
         item for candidate in chosen for item in _build_proposal(source, candidate, plan.frame.fiscal_year, batch.share)
     )
     return len(chosen)
-
-
-def _name_key(_content: Content, project: Item[Project]) -> str:
-    return key_of(project.body.name)
 
 
 def _build_candidate(

@@ -16,6 +16,7 @@ from workflows.budget.ledger.models import LedgerStatement, StatementLine, YearP
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import statement_of
 from workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
+from workflows.core.database.ids import is_valid_id
 from workflows.imports.readers.values.areas import DISTRICT, Areas
 from workflows.organization.geography import provinces_around
 
@@ -24,7 +25,7 @@ def statement_containing_line(
     session: Session, year_id: int, line_id: int
 ) -> tuple[LedgerStatement, dict[int, AssignedLine]]:
     """Return the statement of a line with all its lines by id, or raise `BudgetNotFound`."""
-    line = session.get(StatementLine, line_id) if 0 < line_id < 2**63 else None
+    line = session.get(StatementLine, line_id) if is_valid_id(line_id) else None
     if line is None:
         raise BudgetNotFound(line_id=line_id)
     statement = statement_of(session, year_id, line.statement_id)

@@ -12,6 +12,7 @@ from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, SignalState, WarningRule
+from workflows.core.database.ids import is_valid_id
 
 
 class RuleScore(NamedTuple):
@@ -59,7 +60,7 @@ def lock_check(session: Session, year_id: int) -> SignalCheck | None:
 
 def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
     """Return a signal of a year, or raise `BudgetNotFound`."""
-    signal = session.get(Signal, signal_id) if 0 < signal_id < 2**63 else None
+    signal = session.get(Signal, signal_id) if is_valid_id(signal_id) else None
     if signal is None or signal.year_id != year_id:
         raise BudgetNotFound(signal_id=signal_id)
     return signal

@@ -23,6 +23,7 @@ from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.budget.monitoring.visits.tasks import VISIT
 from workflows.core.calendar.local_time import day_of
+from workflows.core.database.ids import is_valid_id
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.structure.installation_scope import planner_of
 
@@ -68,7 +69,7 @@ def site_of(session: Session, year_id: int, project_id: int, access: BudgetAcces
 
 def readable_visit(session: Session, year_id: int, visit_id: int, access: BudgetAccess) -> tuple[Site, Visit]:
     """Return a visit that the user may read, with its site, or raise `BudgetNotFound`."""
-    visit = session.get(Visit, visit_id, populate_existing=True) if 0 < visit_id < 2**63 else None
+    visit = session.get(Visit, visit_id, populate_existing=True) if is_valid_id(visit_id) else None
     if visit is None or visit.withdrawn:
         raise BudgetNotFound(visit_id=visit_id)
     return site_of(session, year_id, visit.project_id, access), visit

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.monitoring.visits.models import Photo, Visit
+from workflows.core.database.ids import is_valid_id
 from workflows.core.personal_data.masking import PUBLIC_ANSWER
 
 
@@ -44,7 +45,7 @@ def approved_photos(session: Session, project_ids: Collection[int]) -> dict[int,
 
 def approved_photo(session: Session, photo_id: int) -> PublicPhoto | None:
     """Return a photograph for as long as it is approved."""
-    row = session.execute(_APPROVED.where(Photo.id == photo_id)).first() if 0 < photo_id < 2**63 else None
+    row = session.execute(_APPROVED.where(Photo.id == photo_id)).first() if is_valid_id(photo_id) else None
     return _masked(PublicPhoto(*row)) if row else None
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
+from workflows.core.database.ids import is_valid_id
 from workflows.core.thai import tidy
 from workflows.participation.opinions.answers.reason_templates import ensure_specific_reason
 from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
@@ -30,7 +31,6 @@ if TYPE_CHECKING:
 
 MAX_NAME_LENGTH: Final = 300
 _NO_ANSWER: Final[Mapping[str, object]] = {"disposition": None, "reason": "", "answered_at": None, "answered_by": None}
-_MAX_ID: Final = 2**63 - 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ def get_group(session: Session, round_: Round, group_id: int) -> OpinionGroup:
     Raises:
         PlanNotFound: The round has no such group.
     """
-    group = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _MAX_ID else None
+    group = session.get(OpinionGroup, group_id, populate_existing=True) if is_valid_id(group_id) else None
     if group is None or group.consultation_id != round_.id:
         raise PlanNotFound(f"Expected a group {group_id} in {round_.key}, but there is none.")
     return group

@@ -121,8 +121,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
         return
     if row.state != OfferState.OPEN:
         raise OfferChanged(state=row.state)
-    row.state = OfferState.WITHDRAWN
-    row.turn += 1
+    mark_withdrawn(row)
     if cluster is province:
         return
     if offered.addendum is not None:
@@ -131,6 +130,12 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     else:
         _update_cluster_input(uow, province, cluster)
     notify_of_offers(uow.session, cluster, [row], now=uow.now)
+
+
+def mark_withdrawn(offer: Offer) -> None:
+    """Set an open offer's state to withdrawn. The caller updates the cluster's inputs."""
+    offer.state = OfferState.WITHDRAWN
+    offer.turn += 1
 
 
 def sealed_offer(

@@ -57,7 +57,7 @@ def find_similar_pairs(content: Content, among: Collection[str] | None = None) -
         repeated.add(pair.again.uid)
         yield pair
     places = content.of_projects(_first_place)
-    names = content.of_projects(_project_name_key)
+    names = content.of_projects(project_name_key)
     projects_by_works: dict[str, list[tuple[Item[Project], Place]]] = {}
     first_by_name: dict[str, Item[Project]] = {}
     for project in projects:
@@ -86,7 +86,8 @@ def work_description(name: str) -> str:
     return _SECTION_DETAILS.sub("", works_of(name))
 
 
-def _project_name_key(_content: Content, project: Item[Project]) -> str:
+def project_name_key(_content: Content, project: Item[Project]) -> str:
+    """Return a project's normalised name. Pass this function to `Content.of_projects`."""
     return key_of(project.body.name)
 
 

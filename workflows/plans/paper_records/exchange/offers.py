@@ -20,7 +20,7 @@ from workflows.plans.content.offers.queries import (
     offers_to,
     sent_by,
 )
-from workflows.plans.content.offers.sending import MAX_OFFERS, sealed_offer
+from workflows.plans.content.offers.sending import MAX_OFFERS, mark_withdrawn, sealed_offer
 from workflows.plans.content.storage.offer_notifications import notify_of_offers
 from workflows.plans.models import ClusterInput, Document, PackageKind, ReceivedFile
 from workflows.plans.paper_records.exchange.package import ExchangePackage, OfferEntry
@@ -81,8 +81,7 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: ExchangePackage) 
     if len(earlier_offers) + len(changes.new) > MAX_OFFERS:
         raise TooManyOffers(most=MAX_OFFERS)
     for offer in changes.withdrawn:
-        offer.state = OfferState.WITHDRAWN
-        offer.turn += 1
+        mark_withdrawn(offer)
     current_offers = filter_current_offers(earlier_offers)
     offers = []
     for entry in changes.new:
