@@ -85,13 +85,6 @@ TASK_TRANSITIONS: Final = {
     TaskState.COMPLETED: frozenset[TaskState](),
     TaskState.CANCELLED: frozenset[TaskState](),
 }
-JOB_TRANSITIONS: Final = {
-    JobState.WAITING: frozenset({JobState.LOCKED, JobState.DONE, JobState.CANCELLED}),
-    JobState.LOCKED: frozenset({JobState.WAITING, JobState.DONE, JobState.FAILED, JobState.CANCELLED}),
-    JobState.FAILED: frozenset({JobState.WAITING, JobState.CANCELLED}),
-    JobState.DONE: frozenset[JobState](),
-    JobState.CANCELLED: frozenset[JobState](),
-}
 DRAFT_TRANSITIONS: Final = {
     DraftState.EDITING: frozenset({DraftState.PROPOSED, DraftState.DISCARDED}),
     DraftState.PROPOSED: frozenset({DraftState.EDITING, DraftState.APPROVED, DraftState.DEPLOYED}),

@@ -184,14 +184,6 @@ class LoadedProcess:
         token.mark(DUE)
         self._instance.work.append(token)
 
-    def merge_variables(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
-        """Set each variable in the nearest scope around a wait that has it, or else in the process scope.
-
-        Raises:
-            StateConflict: No open wait has this ID.
-        """
-        write_variables(self._instance, self._require_waiting_token(wait_id, part).scope, deep_copy(dict(variables)))
-
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
         """Start elements in an ad-hoc sub-process, which is identified by its token ID or element ID.
 

@@ -47,12 +47,11 @@ from engine.services.steering import expect_no_steering
 from engine.services.task_lists import TASK_WITH_STATE, TaskLists
 from engine.services.task_names import recompute_task_name
 from engine.states import TASK_TRANSITIONS, TaskState
-from engine.store import JobRow, TaskRow
+from engine.store import TaskRow
 from engine.store.prepared import Prepared
 from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
 _TASK_INSTANCE: Final = InstanceLookup(select(_T.instance_id).where(_T.id == bindparam("key")).scalar_subquery())
 _HIGHEST_PRIORITY: Final = 100
 _OFFER: Final = Prepared(

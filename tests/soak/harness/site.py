@@ -124,15 +124,6 @@ class Site:
         victim.wait()
         self.workers[number] = self._start("worker")
 
-    def kill_server(self) -> None:
-        """Kill everything that serves at once; `serve` starts it anew."""
-        children = self.web_processes()
-        self.server.kill()
-        for child in children:
-            with suppress_gone():
-                child.kill()
-        self.server.wait()
-
     def terminate(self) -> float:
         """Send SIGTERM to the web server, and return the seconds that it took to stop."""
         began = time.monotonic()

@@ -34,7 +34,6 @@ from workflows.simulation.replay.empty_database import NotFresh, holds_work
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-AUDIT_ENTRIES_PER_INSTANCE: Final = 40
 _OPEN_CYCLES: Final = 3  # older cycles are closed even if some of their plans are unfinished
 _HALF_YEAR: Final = dt.timedelta(days=182)
 

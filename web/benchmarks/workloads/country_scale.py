@@ -31,4 +31,3 @@ class RecordCounts:
 
 
 FULL: Final = RecordCounts()
-TENTH: Final = RecordCounts(plans=500, open_tasks=10_000, done_tasks=40_000, messages=100_000)

@@ -12,7 +12,6 @@ from typing import Any, Final, NoReturn
 
 import click
 
-STANDARD_INPUT: Final = "-"
 _MAX_BYTES: Final = 5_000_000
 _PLAIN_DIGITS: Final = 40  # longer numbers are printed in scientific notation
 _INDENT: Final = 2

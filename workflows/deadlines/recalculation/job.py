@@ -22,7 +22,6 @@ from workflows.core.jobs.scheduled import TimedDuty
 from workflows.deadlines.due_dates import PositionLookup
 from workflows.deadlines.due_dates.counting_rules import store_calculations
 from workflows.deadlines.due_dates.escalation_job import resume_escalations
-from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.recalculation.affected_due_dates import (
     DueDateCalculator,
     MovedDeadline,
@@ -44,7 +43,6 @@ FINAL_PASS_DELAY: Final = dt.timedelta(minutes=1)
 
 _MAX_REFERENCE_LENGTH: Final = 500
 _RECALCULATION: Final = DeadlineRecalculation.__table__.c
-_DEADLINE: Final = TaskDeadline.__table__.c
 _EARLIEST: Final = Prepared(select(func.min(_RECALCULATION.next_at)).where(UNFINISHED))
 _DUE: Final = (
     select(DeadlineRecalculation)

@@ -11,8 +11,6 @@ from web.budget.monitoring.spending.forms import TargetsForm
 from web.budget.monitoring.visits.forms import CorrectVisitForm
 from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
 
-_APPENDS = NoOverwrite("It appends an entry to a history, which keeps the earlier entries and their authors.")
-
 _ACTION_PLANS = {
     "action_plans.create": ADDS,
     "action_plans.save_envelope": Versioned(
