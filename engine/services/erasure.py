@@ -17,6 +17,7 @@ from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, sele
 from engine.audit.trail import GENESIS, ChainEntry, digest
 from engine.audit.verification import ERASED
 from engine.execution.run_locks import lock_instance
+from engine.execution.text_replacement import TextReplacement
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.store import Base, HistoryRow
@@ -71,6 +72,8 @@ class Erasure:
     def erase(self, text: str, instead: str, *, reason: str, progress: Progress | None = None) -> int:
         """Replace `text` with `instead` in the engine's data, and return the number of audit entries changed.
 
+        Numbers, dates, the names of variables and fields, and the engine's identifiers stay as they are.
+
         Raises:
             NotAuthorized: The actor lacks permission.
             ValueError: The text has fewer than four characters, so it would match inside unrelated words.
@@ -80,7 +83,8 @@ class Erasure:
             raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} signs to take out, but got {len(text.strip())}.")
         changed_entries = self._erase_history(text, instead, reason, progress)
         for name, columns in _JSON_COLUMNS.items():
-            self._replace(_table(name), columns, _as_json(text), _as_json(instead))
+            for column in columns:
+                self._replace_in_json(_table(name), column, TextReplacement(text, instead))
         for name, columns in _TEXT_COLUMNS.items():
             self._replace(_table(name), columns, text, instead)
         return changed_entries
@@ -109,13 +113,18 @@ class Erasure:
         for rows in _batches(self._tx.connection.execute(matching).all()):
             attested = {}
             for row in rows:
-                details = _dumps(_replaced(orjson.loads(row.details), text, replacement))
+                original = orjson.loads(row.details)
+                edited = TextReplacement(text, replacement).in_record(original)
+                if edited == original:
+                    continue
+                details = _dumps(edited)
                 entry = ChainEntry(
                     instance_id, row.seq, row.at, row.actor, row.capacity, row.kind, row.element_id, details
                 )
                 attested[str(row.seq)] = digest(bytes(row.previous or GENESIS), entry).hex()
                 changed[row.seq] = details
-            instance.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
+            if attested:
+                instance.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
         instance.save()
         change = (
             update(HistoryRow)
@@ -134,9 +143,6 @@ class Erasure:
     def _replace(self, table: Table, columns: Iterable[str], text: str, replacement: str) -> None:
         for name in columns:
             column = table.c[name]
-            if name == "data":
-                self._replace_bytes(table, text.encode(), replacement.encode())
-                continue
             statement = (
                 update(table)
                 .where(self._contains(column, text))
@@ -144,20 +150,28 @@ class Erasure:
             )
             self._tx.connection.execute(statement)
 
-    def _replace_bytes(self, table: Table, text: bytes, replacement: bytes) -> None:
-        """Replace a text in the saved state of instances.
-
-        Each instance is locked first, because a concurrent transaction would otherwise write the old state back.
-        """
-        instance_ids = select(table.c.instance_id).where(self._contains(table.c.data, text)).distinct()
-        for instance_id in self._tx.connection.scalars(instance_ids.order_by(table.c.instance_id)).all():
-            lock_instance(self._tx, instance_id)
+    def _replace_in_json(self, table: Table, name: str, replacement: TextReplacement) -> None:
+        column = table.c[name]
+        is_state = name == "data"
+        text = _as_json(replacement.text)
+        has_match = self._contains(column, text.encode() if is_state else text)
+        if is_state:
+            # Without the lock, a concurrent transaction would write the old state back.
+            instance_ids = select(table.c.instance_id).where(has_match).distinct().order_by(table.c.instance_id)
+            for instance_id in self._tx.connection.scalars(instance_ids).all():
+                lock_instance(self._tx, instance_id)
         keys = list(table.primary_key.columns)
-        matching = select(*keys, table.c.data).where(self._contains(table.c.data, text))
-        for *key, data in self._tx.connection.execute(matching).all():
-            key_conditions = [column == value for column, value in zip(keys, key, strict=True)]
-            statement = update(table).where(*key_conditions).values(data=bytes(data).replace(text, replacement))
-            self._tx.connection.execute(statement)
+        matching = select(*keys, column).where(has_match).order_by(*keys).with_for_update(key_share=True)
+        for row in self._tx.connection.execute(matching).mappings().all():
+            original = orjson.loads(row[name])
+            if is_state:
+                edited = replacement.in_state_part(row["part"], original)
+            else:
+                edited = replacement.in_variables(original) if name == "variables" else replacement.in_record(original)
+            if edited != original:
+                encoded = orjson.dumps(edited)
+                statement = update(table).where(*(key == row[key.name] for key in keys))
+                self._tx.connection.execute(statement.values({name: encoded if is_state else encoded.decode()}))
 
     def _contains(self, column: ColumnElement[Any], text: str | bytes) -> ColumnElement[bool]:
         if self._tx.connection.dialect.name == "sqlite":
@@ -182,18 +196,6 @@ def _as_json(text: str) -> str:
 
 def _dumps(value: object) -> str:
     return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
-
-
-def _replaced(value: Any, text: str, replacement: str) -> Any:
-    if isinstance(value, str):
-        return value.replace(text, replacement)
-    if isinstance(value, list):
-        return [_replaced(member, text, replacement) for member in value]
-    if isinstance(value, dict):
-        return {
-            _replaced(key, text, replacement): _replaced(member, text, replacement) for key, member in value.items()
-        }
-    return value
 
 
 def _batches(rows: Sequence[Any]) -> Iterator[Sequence[Any]]:

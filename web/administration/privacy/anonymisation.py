@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import secrets
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -17,7 +18,7 @@ from web.administration.privacy.change_requests import erase_from_requests
 from web.administration.privacy.inventory import BY_TABLE, PERSONAL
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import DataSubject, PersonUnknown
-from web.administration.privacy.table_descriptions import TableDescription, Treatment
+from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import DomainError
 from workflows.core.search.indexing import remove_name
 from workflows.organization.name_order import name_order
@@ -32,6 +33,8 @@ if TYPE_CHECKING:
 
 Progress = Callable[[int, int], None]
 _MAX_COUNTED_TASKS: Final = 20
+# Matches a field name with its colon, or else any other JSON string as group 1.
+_JSON_STRING: Final = re.compile(r'"[a-z_]\w*"\s*:|("(?:[^"\\]|\\.)*")', re.ASCII)
 # The person's rows in these tables are deleted before the account itself is erased.
 _SIGN_IN_TABLES: Final = (
     "web_session",
@@ -214,11 +217,34 @@ def _replace_names(session: Session, description: TableDescription, subject: Dat
             continue
         for name in subject.names:
             stored_name = rows.as_stored(description, column, name)
-            statement = update(table).values({column: func.replace(table.c[column], stored_name, reference)})
+            statement = update(table)
             # A new revision invalidates the copies that processes have cached.
             if table.name == "content_object":
                 statement = statement.values(revision=table.c.revision + 1)
-            session.execute(statement.where(rows.contains_text(session, table.c[column], stored_name)))
+            has_name = rows.contains_text(session, table.c[column], stored_name)
+            if description.columns[column] is not ColumnKind.DATA:
+                replaced = func.replace(table.c[column], stored_name, reference)
+                session.execute(statement.where(has_name).values({column: replaced}))
+                continue
+            keys = list(table.primary_key.columns)
+            matching = select(table).where(has_name).with_for_update(key_share=True)
+            for row in session.execute(matching).mappings().all():
+                row_update = statement.where(*(key == row[key.name] for key in keys))
+                session.execute(row_update.values({column: _replace_in_json(row[column], name, reference)}))
+
+
+def _replace_in_json(document: str, name: str, reference: str) -> str:
+    """Replace a name in the strings of a JSON document, and keep its field names, numbers and layout."""
+    try:
+        json.loads(document)
+    except ValueError:
+        return document.replace(name, reference)
+
+    def replace_string(match: re.Match[str]) -> str:
+        text = json.loads(match[1]) if match[1] else ""
+        return json.dumps(text.replace(name, reference), ensure_ascii=False) if name in text else match[0]
+
+    return _JSON_STRING.sub(replace_string, document)
 
 
 def _delete_rows(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:

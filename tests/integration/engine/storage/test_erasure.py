@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime as dt
+
 import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError, IntegrityError
@@ -140,3 +142,20 @@ def test_where_a_name_stands_is_counted_before(driver: Driver) -> None:
 
     assert found["bpm_history"] >= 3
     assert found["bpm_state_part"] >= 1
+
+
+@pytest.mark.parametrize("word", ["null", "true", "state", "2570", "date", "user", "review"])
+def test_erasure_keeps_structure_and_typed_values(driver: Driver, word: str) -> None:
+    driver.deploy(process("talk").start().user_task("review").end())
+    kept = {"state": {"state": None}, "agreed": True, "year": 2570, "day": dt.date(2570, 1, 1)}
+    instance = driver.start("talk", {**kept, "note": word, "votes": {f"Mr {word}": 1}, "long_state": [word] * 300})
+
+    with driver.engine.unit_of_work(OFFICER) as uow:
+        uow.erasure.erase(word, INSTEAD, reason="ทดสอบ")
+    (task,) = driver.engine.tasks(instance_id=instance.id)
+    driver.engine.complete(task.id, {}, OFFICER)
+
+    with driver.engine.reading() as read:
+        variables = read.instances.get(instance.id).variables
+    assert variables == {**kept, "note": INSTEAD, "votes": {f"Mr {INSTEAD}": 1}, "long_state": [INSTEAD] * 300}
+    assert driver.engine.verify_audit().verified
