@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -93,7 +94,12 @@ def find_binaries() -> Path | None:
     ]
     if on_path := shutil.which("initdb"):
         folders.append(Path(on_path).resolve().parent)
-    return max(folders, default=None)
+    return max(folders, key=_version_of, default=None)
+
+
+def _version_of(binaries: Path) -> list[int]:
+    """Return the version in a path such as `postgresql/9.6/bin`. A path without one sorts first."""
+    return [int(number) for number in re.findall("[0-9]+", binaries.parent.name)]
 
 
 @contextmanager

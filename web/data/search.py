@@ -16,6 +16,7 @@ from web.core.text.periods import period_label
 from web.data.labels import series_label, with_unit
 from workflows.core.search.queries import SearchHit
 from workflows.core.search.terms import Rank
+from workflows.data.expiry import is_expired
 from workflows.data.permissions import DataAccess
 from workflows.data.queries.summaries import summarise
 from workflows.data.search import search_measures
@@ -37,7 +38,7 @@ def _describe_hits(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator
             for figure in reversed(line.recent)
             if figure.number is not None
         ]
-        is_overdue = not measure.archived_at and measure.expires_on is not None and measure.expires_on < today
+        is_overdue = not measure.archived_at and is_expired(measure, today)
         status = ""
         if measure.archived_at:
             status = _("Archived")

@@ -11,7 +11,7 @@ import pytest
 from engine import Actor, TaskFollowed
 from tests.acceptance.story import NESDC, Story
 from workflows.plans import commands
-from workflows.plans.models import CycleRescheduling
+from workflows.plans.models import CycleRescheduling, Document
 from workflows.plans.process.action_preview import SideEffectKind, effects_of
 from workflows.plans.process.undo_reschedule import DateFollowed, undo_rescheduling
 
@@ -89,3 +89,21 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
         rows = read.session.query(CycleRescheduling).order_by(CycleRescheduling.id).all()
     assert len(rows) == 3 - len(told)
     assert all(later.old_due == earlier.new_due for earlier, later in itertools.pairwise(rows))
+
+
+def test_a_closed_intake_blocks_the_undo_only_for_its_cluster_and_members(story: Story) -> None:
+    story.open_cycle("NU1", "TH-50", "TH-40")
+    day = story.clock.now().date() + dt.timedelta(days=50)
+    with story.engine.unit_of_work(NESDC) as uow:
+        unrelated, *affected = [
+            commands.reissue_due(
+                uow, story.cycle, step="cluster_inputs", due=day, reason="ขยาย", order_ref="ว 1", unit=unit
+            ).id
+            for unit in ("TH-40", "TH-50", "NU1")
+        ]
+        uow.session.query(Document).filter_by(unit="NU1").one().inputs_closed_at = uow.now
+    with story.engine.unit_of_work(NESDC) as uow:
+        assert undo_rescheduling(uow, story.cycle, unrelated, reason="ผิดวัน").withdraws == unrelated
+        for rescheduling_id in affected:
+            with pytest.raises(DateFollowed):
+                undo_rescheduling(uow, story.cycle, rescheduling_id, reason="ผิดวัน")

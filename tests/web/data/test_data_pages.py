@@ -21,6 +21,7 @@ from web.data.pages import sentences, views
 from web.data.uses import MeasureUse
 from workflows.data.decisions import undo
 from workflows.data.measures import MeasureDescription, add_measure
+from workflows.data.models import Measure
 from workflows.data.observations import ObservationOrigin
 from workflows.data.states import Channel
 from workflows.install import search_indexer
@@ -327,3 +328,12 @@ def test_a_withdrawn_series_is_reachable_only_by_citation(on_both):
         assert catalogue.numbers == {"2022": 777}
         undo(uow.session, again.batch_ids, actor=SYSTEM, now=NOW)
         assert catalogue.numbers == {}
+
+
+def test_search_does_not_call_a_reference_measure_overdue(site):
+    site.record({"2010": 1}, name="Crop", origin=ObservationOrigin(Channel.MANUAL))
+    search_indexer(site.product.engine).run_due()
+    assert "Update overdue" in site.open("/search?q=crop&group=figures").page.text_content()
+    with site.product.engine.unit_of_work() as uow:
+        uow.session.query(Measure).update({"reference_only": True})
+    assert "Update overdue" not in site.open("/search?q=crop&group=figures").page.text_content()

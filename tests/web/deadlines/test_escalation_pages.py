@@ -7,8 +7,11 @@ import re
 import pytest
 from lxml.html import fromstring
 
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.product import NESDC, Product
+from web.deadlines.escalation.page import step_titles
 from workflows.core.calendar import day_of
 from workflows.organization.roles import ADMIN
 
@@ -158,3 +161,9 @@ def test_an_extension_does_not_replace_a_due_date_that_its_page_did_not_show(dra
     assert day_of(drafting.engine.task(task.id).due_at).day == 15
     assert OpenForm(desk, refused, "v:act").send().status_code == 303
     assert day_of(drafting.engine.task(task.id).due_at).day == 22
+
+
+def test_steps_are_offered_when_there_are_more_than_fifty_processes(product: Product, memory_driver: Driver) -> None:
+    memory_driver.deploy(*(process(f"extra{number}").start().user_task("check").end() for number in range(51)))
+    with product.app.test_request_context(), memory_driver.engine.reading() as read:
+        assert sum(key.endswith("/check") for key in step_titles(read)) == 51

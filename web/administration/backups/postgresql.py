@@ -241,14 +241,17 @@ def _find_programs() -> dict[str, str]:
 def _client_url(url: URL) -> str:
     """Return the URL for PostgreSQL's client programs.
 
-    The password is meant to be passed in the environment, where process listings do not show it.
+    The password is passed in the environment, where process listings do not show it.
     """
-    return url.set(drivername="postgresql", password=None).render_as_string(hide_password=False)
+    query = url.difference_update_query(["password"]).query
+    client_url = URL.create("postgresql", url.username, None, url.host, url.port, url.database, query)
+    return client_url.render_as_string()
 
 
 def _environment(url: URL) -> dict[str, str]:
-    password = {"PGPASSWORD": str(url.password)} if url.password is not None else {}
-    return {**os.environ, "PGTZ": "UTC", "LC_ALL": "C", "PGAPPNAME": "saanphaen backup", **password}
+    password = url.normalized_query.get("password", (url.password,))[-1]
+    credentials = {"PGPASSWORD": str(password)} if password is not None else {}
+    return {**os.environ, "PGTZ": "UTC", "LC_ALL": "C", "PGAPPNAME": "saanphaen backup", **credentials}
 
 
 def _last_line(error_output: bytes) -> str:

@@ -140,7 +140,8 @@ def _with_password(interview: Interview, server: str) -> str:
         return server
     prompt = _("Password of %(user)s on %(host)s", user=parts.username, host=parts.hostname)
     password = quote(interview.secret(prompt), safe="")
-    return server.replace("@", f":{password}@", 1) if password else server
+    address = parts.netloc.rpartition("@")[2]
+    return parts._replace(netloc=f"{parts.username}:{password}@{address}").geturl() if password else server
 
 
 def _read_folder(text: str) -> Path:

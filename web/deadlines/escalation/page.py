@@ -17,6 +17,7 @@ from web.core.display.diagrams import steps_of
 from web.core.record_forms import Form
 from web.core.text.escalation import LevelDescription, describe_levels, role_display_name
 from web.core.text.translated_names import translated
+from web.processes.text.choices import MAX_CHOICES
 from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
@@ -115,7 +116,7 @@ def _assignments(read: Reading, policies: EscalationPolicies) -> list[PolicyAssi
 def step_titles(read: Reading) -> dict[str, str]:
     """Return the display names of the processes and of their user tasks."""
     titles: dict[str, str] = {}
-    for definition in read.deployments.find(latest_only=True, limit=MAX_VERSIONS):
+    for definition in read.deployments.find(latest_only=True, limit=MAX_CHOICES):
         name = translated(definition.name) or definition.key
         titles[definition.key] = name
         steps = steps_of(read.deployments.xml(definition.id), definition.key)

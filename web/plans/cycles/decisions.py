@@ -14,6 +14,7 @@ from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.plans.cycles.views import blueprint, frame_of, read_board
+from workflows.core.calendar import day_of
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.queries.rejection_answers import answer_to_rejection
 from workflows.plans.queries.review.circulars import circular_of, circulars_to
@@ -70,6 +71,6 @@ def _by_meeting(entries: Iterable[ListedDecision]) -> list[list[ListedDecision]]
     meetings: dict[tuple[object, ...], list[ListedDecision]] = defaultdict(list)
     for entry in entries:
         decision = entry.decision
-        day = decision.meeting_date or decision.at.date()
+        day = decision.meeting_date or day_of(decision.at)
         meetings[decision.body, decision.capacity, meeting_number(decision.meeting_no), day].append(entry)
     return list(meetings.values())

@@ -169,6 +169,8 @@ def _stage_durations(
                 ended[code].append(0)
         plan = plans[document_id]
         has_ended = plan.state in FINAL_STATES
+        if has_ended and plan.announced_on is None:
+            continue  # A plan that was rejected or left unchanged never completed its last stage.
         last = plan.announced_on or day_of(now)
         (ended if has_ended else still_open)[reached[-1]].append(max(0, days_off.between(days[-1], last)))
     return {code: Durations.learn(ended[code], still_open[code]) for code in codes}

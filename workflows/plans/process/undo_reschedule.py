@@ -18,9 +18,9 @@ from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.plans import commands
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, Document, PlanStep
+from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
 from workflows.plans.schedule.cycles import due_row, get_cycle
-from workflows.plans.schedule.rescheduling import find_following_tasks
+from workflows.plans.schedule.rescheduling import affected_units, find_following_tasks
 from workflows.plans.states import StepState
 
 CUT_OFF = "cluster_inputs"
@@ -130,8 +130,11 @@ def find_consequence(
     ) is not None and step.done_at is not None:
         return ReschedulingConsequence(ConsequenceKind.DONE, step.name, step.done_at, step.actor)
     if deadline.step == CUT_OFF:
+        units = affected_units(session.get_one(Cycle, deadline.cycle_id), deadline.step, deadline.unit)
         closed = select(Document).where(
-            Document.cycle_id == deadline.cycle_id, Document.inputs_closed_at >= rescheduling.at
+            Document.cycle_id == deadline.cycle_id,
+            Document.inputs_closed_at >= rescheduling.at,
+            Document.unit.in_(units) | Document.unit.in_(units.with_only_columns(CycleUnit.cluster)),
         )
         if (cluster := session.scalar(closed.limit(1))) is not None and cluster.inputs_closed_at is not None:
             return ReschedulingConsequence(ConsequenceKind.CLOSED, cluster.title, cluster.inputs_closed_at)

@@ -195,12 +195,17 @@ def _other_dates(
     return named_dates[:position], named_dates[position + 1 :]
 
 
+def affected_units(cycle: Cycle, step: str, unit: str) -> Select[str]:
+    """Select the units that a step's date applies to: the given one, or else all without their own date."""
+    is_affected = CycleUnit.unit == unit if unit else CycleUnit.unit.not_in(_with_own_date(cycle, step))
+    return select(CycleUnit.unit).where(CycleUnit.cycle_id == cycle.id, is_affected)
+
+
 def _closed_collections(session: Session, cycle: Cycle, step: str, unit: str) -> Sequence[str]:
     """Return the titles of the affected plans that have stopped collecting the input due at a step."""
-    concerned = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id)
-    concerned = concerned.where(CycleUnit.unit == unit if unit else CycleUnit.unit.not_in(_with_own_date(cycle, step)))
+    concerned = affected_units(cycle, step, unit)
     plans = select(Document.title).where(Document.cycle_id == cycle.id).order_by(Document.unit)
-    is_affected = Document.unit.in_(concerned.with_only_columns(CycleUnit.unit))
+    is_affected = Document.unit.in_(concerned)
     if step == "cluster_inputs":
         has_affected_member = Document.unit.in_(concerned.with_only_columns(CycleUnit.cluster))
         return session.scalars(
