@@ -108,13 +108,13 @@ class HostSession(Session):
 
     def __getattr__(self, name: str) -> Any:
         """Initialise the session on the first access to an attribute that `Session.__init__` sets."""
-        if self.is_initialised or name.startswith("__"):
+        if self.is_made or name.startswith("__"):
             raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
         super().__init__(bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False)
         return getattr(self, name)
 
     @property
-    def is_initialised(self) -> bool:
+    def is_made(self) -> bool:
         """Whether the ORM session has been initialised, because more than its connection was used."""
         return "identity_map" in self.__dict__
 
@@ -124,7 +124,7 @@ class HostSession(Session):
 
     @override
     def flush(self, objects: Sequence[Any] | None = None) -> None:
-        if self.is_initialised:
+        if self.is_made:
             super().flush(objects)
 
     @override

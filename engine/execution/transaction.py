@@ -99,7 +99,7 @@ class Transaction:
     def opened_session(self) -> Session | None:
         """The application's session if it has read or written ORM objects, and otherwise None."""
         session = self._session
-        return session if session is not None and session.is_initialised and session.in_transaction() else None
+        return session if session is not None and session.is_made and session.in_transaction() else None
 
     def work(self, handler: TaskHandler, context: HandlerContext) -> object:
         """Call a handler, and prevent it from rolling back this transaction."""

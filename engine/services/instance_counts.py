@@ -67,7 +67,7 @@ class InstanceCounts:
         rows = self._tx.connection.execute(statement)
         return {row.element_id: StepCount(row.runs, row.late, row.stuck) for row in rows}
 
-    def list_at_element(
+    def runs(
         self,
         definition_id: int,
         element_id: str,

@@ -119,7 +119,7 @@ def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(countr
     def look() -> None:
         with country.engine.reading() as read:
             read.standings.count(version)
-            read.standings.list_at_element(version, "consolidate", late=True)
+            read.standings.runs(version, "consolidate", late=True)
 
     look()  # versions of processes are read once
     plans = country.plans_of(look)

@@ -50,12 +50,12 @@ def test_a_run_counts_once_at_a_step_and_behind_each_number_stand_those_runs(dri
         version = read.deployments.latest("p").id
         standings = read.standings
         assert standings.count(version) == {"work": StepCount(2, 1, 0), "sum": StepCount(1, 0, 1)}
-        at_work = [run.id for run in standings.list_at_element(version, "work")]
+        at_work = [run.id for run in standings.runs(version, "work")]
         assert at_work == [second, first]
-        assert [run.id for run in standings.list_at_element(version, "work", limit=1, after=second)] == [first]
-        assert [run.id for run in standings.list_at_element(version, "work", late=True)] == [first]
-        assert [run.id for run in standings.list_at_element(version, "sum", stuck=True)] == [third]
-        assert standings.list_at_element(version, "work", stuck=True) == []
+        assert [run.id for run in standings.runs(version, "work", limit=1, after=second)] == [first]
+        assert [run.id for run in standings.runs(version, "work", late=True)] == [first]
+        assert [run.id for run in standings.runs(version, "sum", stuck=True)] == [third]
+        assert standings.runs(version, "work", stuck=True) == []
 
 
 def test_an_overview_counts_the_trouble_of_called_processes_and_lists_it_first(driver: Driver) -> None:
