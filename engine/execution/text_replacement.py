@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 _FIELD_NAME: Final = re.compile(r"[a-z_]\w*", re.ASCII)
+_IDENTIFIER_TEXT: Final = re.compile(r"[\w.:/$+-]+", re.ASCII)
 # The names of parts have a prefix in the snapshots that reopen a task.
 _VALUE_PART: Final = re.compile(r"(^|:)v:|\.i\d+$")
 _COMPENSATION_PART: Final = re.compile(r"(^|:)u:")
@@ -21,25 +22,35 @@ _IDENTIFIER_FIELDS: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class TextReplacement:
-    """A text and its replacement. Each method returns a changed copy of JSON in the tagged form of `engine.codec`."""
+    """A text and its replacement. Each method returns a changed copy of JSON in the tagged form of `engine.codec`.
+
+    Only a text that could be part of an identifier, number or date needs care. Any other text, such as a full name or
+    an email address, is replaced in every string and key, so that no copy of it remains.
+    """
 
     text: str
     replacement: str
 
     def in_variables(self, variables: Any, /) -> Any:
         """Replace the text in the values of variables. Diagrams refer to their names, which therefore stay."""
+        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+            return self._everywhere(variables)
         if not isinstance(variables, dict) or "$map" in variables:
             return self._in_value(variables)
         return {name: self._in_value(value) for name, value in variables.items()}
 
     def in_record(self, record: Any) -> Any:
         """Replace the text in a record of the engine, such as a job's payload or an audit entry's details."""
+        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+            return self._everywhere(record)
         if not isinstance(record, dict) or "$map" in record:
             return self._in_value(record)
         return {self._in_key(name): self._in_field(name, value) for name, value in record.items()}
 
     def in_state_part(self, name: str, part: Any) -> Any:
         """Replace the text in a part of an instance's state, whose format `state_codec` describes."""
+        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+            return self._everywhere(part)
         if _VALUE_PART.search(name):
             return self._in_value(part)
         if _COMPENSATION_PART.search(name):
@@ -48,6 +59,13 @@ class TextReplacement:
             return self.in_record(part)
         editors = {"d": self.in_variables, "o": self._in_value, "b": self._in_token, "s": self._in_scopes}
         return {key: editors[key](value) if key in editors else value for key, value in part.items()}
+
+    def _everywhere(self, value: Any) -> Any:
+        if isinstance(value, list):
+            return [self._everywhere(member) for member in value]
+        if isinstance(value, dict):
+            return {self._everywhere(key): self._everywhere(member) for key, member in value.items()}
+        return value.replace(self.text, self.replacement) if isinstance(value, str) else value
 
     def _in_scopes(self, scopes: Any, /) -> Any:
         return [

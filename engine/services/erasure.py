@@ -72,7 +72,7 @@ class Erasure:
     def erase(self, text: str, instead: str, *, reason: str, progress: Progress | None = None) -> int:
         """Replace `text` with `instead` in the engine's data, and return the number of audit entries changed.
 
-        Numbers, dates, the names of variables and fields, and the engine's identifiers stay as they are.
+        A single ASCII word or number is not replaced in dates, names of variables and fields, or identifiers.
 
         Raises:
             NotAuthorized: The actor lacks permission.

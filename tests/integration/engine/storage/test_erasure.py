@@ -159,3 +159,15 @@ def test_erasure_keeps_structure_and_typed_values(driver: Driver, word: str) -> 
         variables = read.instances.get(instance.id).variables
     assert variables == {**kept, "note": INSTEAD, "votes": {f"Mr {INSTEAD}": 1}, "long_state": [INSTEAD] * 300}
     assert driver.engine.verify_audit().verified
+
+
+def test_a_full_name_is_erased_even_from_the_name_of_a_variable(driver: Driver) -> None:
+    name = "สมศรี ใจงาม"
+    driver.deploy(process("talk").start().user_task("review").end())
+    driver.start("talk", {name: "เห็นชอบ", "state": name})
+
+    with driver.engine.unit_of_work(OFFICER) as uow:
+        uow.erasure.erase(name, INSTEAD, reason="ทดสอบ")
+
+    with driver.engine.reading() as read:
+        assert read.erasure.find(name) == []
