@@ -8,13 +8,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cache
-from typing import Any, Final
+from typing import Final
 
 from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.database.registers import Register, plain_register
 from workflows.core.form_values import points_of
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_documents
@@ -26,13 +25,6 @@ from workflows.plans.tracking.carried_remarks import PROMISED_IN
 MAX_REMARKS_PER_UNIT: Final = 500
 """At most this many remarks are read for each unit, starting with the open ones."""
 
-_CARRYINGS: Final[Register[str, Any]] = plain_register(
-    select(Carrying.observation_id, Carrying.document_id, Cycle.fiscal_year, Carrying.why, Carrying.reason, Carrying.at)
-    .join(Document, Document.id == Carrying.document_id)
-    .join(Cycle, Cycle.id == Document.cycle_id)
-    .order_by(Carrying.id),
-    Document.unit,
-)
 _IS_OPEN: Final = Observation.state == ObservationState.OPEN
 _CONCERNS_PLANS: Final = or_(
     _IS_OPEN,
@@ -221,14 +213,24 @@ def _status_in_plan(
 
 
 @cache
-def _remarks_statement(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation, str, str]:
-    """Build the statement once. The conditions must be module constants."""
-    return (
-        select(Observation, Decision.remarks, Decision.outcome)
-        .outerjoin(Decision, Decision.id == Observation.decision_id)
+def _remarks_statement(kind: str, *conditions: ColumnElement[bool]) -> Select[Observation, str, str, Carrying, int]:
+    """Build the statement once. It repeats a remark for each carry-over. The conditions must be module constants."""
+    remark_ids = (
+        select(Observation.id)
         .where(Observation.unit.in_(bindparam("units")), remarks_in_family(kind), *conditions)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(bindparam("limit"))
+        .correlate(None)
+    )
+    return (
+        select(Observation, Decision.remarks, Decision.outcome, Carrying, Cycle.fiscal_year)
+        .select_from(Observation)
+        .outerjoin(Decision, Decision.id == Observation.decision_id)
+        .outerjoin(Carrying, Carrying.observation_id == Observation.id)
+        .outerjoin(Document, Document.id == Carrying.document_id)
+        .outerjoin(Cycle, Cycle.id == Document.cycle_id)
+        .where(Observation.id.in_(remark_ids))
+        .order_by(Carrying.id)
     )
 
 
@@ -240,17 +242,22 @@ def _read_remarks(
     plan_ids: Collection[int] = (),
 ) -> list[ObservationView]:
     parameters = {"units": list(units), "plans": list(plan_ids), "limit": MAX_REMARKS_PER_UNIT * len(units)}
-    rows = session.execute(_remarks_statement(kind, *conditions), parameters).all()
-    remarks = _sort_as_written([(row, decision_remarks or "") for row, decision_remarks, _outcome in rows])
+    rows = session.execute(_remarks_statement(kind, *conditions), parameters)
+    with_decision_text: dict[int, tuple[Observation, str]] = {}
+    carried: dict[int, list[CarryingView]] = defaultdict(list)
+    postponed: dict[int, int] = {}
+    for row, decision_remarks, outcome, carrying, year in rows:
+        with_decision_text[row.id] = (row, decision_remarks or "")
+        if carrying is not None:
+            carried[row.id].append(CarryingView(carrying.document_id, year, carrying.why, carrying.reason, carrying.at))
+        if outcome == DecisionOutcome.DEFER:
+            postponed[row.id] = row.document_id
+    remarks = _sort_as_written(list(with_decision_text.values()))
     if not remarks:
         return []
     plans = {
         unit: [(plan.document.state, plan.cycle) for plan in family]
         for unit, family in families_of(session, units, kind).items()
-    }
-    carried = _carry_overs_by_remark(session, units)
-    postponed = {
-        row.id: row.document_id for row, _decision_remarks, outcome in rows if outcome == DecisionOutcome.DEFER
     }
     meetings = _awaited_meetings(session, set(postponed.values())) if postponed else {}
     views = [
@@ -314,14 +321,6 @@ def _sort_as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observatio
         return row.decision_id or 0, points.index(row.text) if row.text in points else len(points), row.id
 
     return [row for row, _decision_remarks in sorted(rows, key=lambda pair: sort_key(*pair))]
-
-
-def _carry_overs_by_remark(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
-    carry_overs: dict[int, list[CarryingView]] = defaultdict(list)
-    for rows in _CARRYINGS.of_each(session, units).values():
-        for observation_id, *carrying in rows:
-            carry_overs[observation_id].append(CarryingView(*carrying))
-    return carry_overs
 
 
 def _due_in(year: int, plans: Sequence[tuple[str, Cycle]]) -> DueIn:
