@@ -34,7 +34,7 @@ _HEADLINES_BY_STAGE: Final = {
 _SKIPPED: Final = {**BODIES, FORUM: _l("The forum")}
 _HEADLINES_BY_STATE: Final = {
     DocumentState.RETURNED: _l("The plan is being amended as the government has asked"),
-    DocumentState.ANNOUNCED: _l("The plan is in use"),
+    DocumentState.ANNOUNCED: _l("The plan has been announced"),
     DocumentState.UNCHANGED: _l("This year the plan stays as it was"),
     DocumentState.REJECTED: _l("This draft has ended without approval"),
 }

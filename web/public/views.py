@@ -22,7 +22,7 @@ from workflows.participation.opinions.process.unanswered_check import tally_opin
 from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.public_editions import announced_action_plans
 from workflows.plans.registration.queries import find_registered
-from workflows.plans.states import DocumentState, is_action_key
+from workflows.plans.states import is_action_key
 
 
 @blueprint.get("/", strict_slashes=False)
@@ -92,7 +92,7 @@ def _status_page(code: str, cycle: str | None) -> Response:
         round_ = plan.current_round if plan else None
         draft = public_queries.find_draft(session, round_) if round_ and round_.is_open else None
         years = public_queries.plans_of(session, unit)
-        announced = next((key for key, document in years.items() if document.state == DocumentState.ANNOUNCED), None)
+        announced = public_queries.cycle_in_force(session, unit, now=read.now)
         shown_cycle = plan.at["cycle"] if plan else None
         in_force = (
             public_queries.find_plan(session, unit, announced, now=read.now)

@@ -25,13 +25,15 @@ from tests.unit.plans.test_exchange_format import example
 from tests.web.plans.seals.test_verification import countersigned
 from web.plans.exchange import forms
 from web.plans.paper_records.letter_fields import scan_field
+from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
 from workflows.core.richtext.blocks import Block, Run
 from workflows.data.releases.commands import withdraw
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.kinds import Activity, Project, Section
-from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Answer, Money, Party
 from workflows.plans.content.storage.working_copy import new_uid, writing
 from workflows.plans.editions.lifecycle import get_document
@@ -294,6 +296,10 @@ def test_offers_and_an_edition_leak_nothing_and_the_cluster_copies_from_the_newe
 
     cluster.receive(edition)
     assert cluster.office.open().count("record_member_input") == 3
+    members = cluster.page("/content/members")
+    assert texts(members, "//*[@data-imported-editions]//@href") == [f"{cluster.url}/exchange/edition?sender=TH-52"]
+    assert "no projects to search" not in members.text
+    assert "Its province is notified" not in members.text
     cluster.submit("/exchange/edition?sender=TH-52", "/content/members", uid=other)
     assert [copy.body.name for copy in cluster.content().every(Project)] == ["NOT-OFFERED"]
     lampang.receive(cluster.issue("answers:TH-52:0"))
@@ -391,3 +397,30 @@ def test_both_offices_see_the_same_budget_and_what_is_unsent_or_already_waiting(
         assert "data-outdated" in installation.page("/exchange").text
     cluster.order("answers:TH-52:0")
     assert "not in a sealed file yet" not in cluster.page("/offers").text
+
+
+def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pair):
+    cluster, lampang = pair
+    uids = []
+    for name, source in (("ประมง", ""), ("แนวกันไฟ", "กลุ่มจังหวัด")):
+        uids.append(lampang.do(add, Project(name=name)))
+        lampang.do(add, Activity(name=name, money=(Money(year=2028, satang=2_000_000_00, source=source),)), uids[-1])
+    lampang.submit("/offers", "/offers", uid=uids, note=NOTE)
+    cluster.receive(lampang.issue(OFFERS))
+    for uid in uids:
+        answer(cluster, uid, "taken", "ตามมติ")
+
+    lampang.receive(cluster.issue("answers:TH-52:0"))
+
+    (finding,) = texts(lampang.page("/findings?kind=in_cluster_plan"), "//li[@data-finding]")
+    assert "ประมง" in finding
+    content = lampang.content()
+    with lampang.office.engine.reading() as read:
+        accepted = accepted_by_cluster(read.session, replace(content.frame, fiscal_year=2029))
+        assert not accepted_by_cluster(read.session, replace(content.frame, fiscal_year=2033))
+    assert accepted == set(uids)
+    candidates = list_candidate_projects(content, Content(content.frame, []), accepted)
+    assert [candidate.is_due for candidate in candidates] == [False, False]
+    lampang.office.start_after("committee")
+    signing = lampang.office.browser("governor").get(f"/tasks/{lampang.office.task('sign_submission').id}")
+    assert re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])

@@ -115,7 +115,7 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
 
         planner.go(f"{plan}?tab=history")
         planner.check("plan")
-        for fact in ("มีผลใช้แล้ว", "นน 0017.2/901", "นน 0017.2/902", "นร 1112/501", "นร 1112/ว 777", NAMES["planner"]):
+        for fact in ("มีผลใช้ตั้งแต่", "นน 0017.2/901", "นน 0017.2/902", "นร 1112/501", "นร 1112/ว 777", NAMES["planner"]):
             expect(planner.page.locator("main")).to_contain_text(fact)
         expect(planner.page.locator("main")).not_to_contain_text("ลงนามหนังสือเชิญประชุม")
         secretary.go("/p")

@@ -56,7 +56,7 @@ def broken_links(browser):
 def test_each_gap_names_a_step_that_only_planners_can_open(office):
     planner, governor = office.browser("planner"), office.browser("governor")
     assert {"/budget/register?year=2570", "/spending/import"} < set(find(planner, "//a[@class='summary-step']/@href"))
-    assert "รอเจ้าหน้าที่แผนลงทะเบียนบัญชีโครงการ" in section(governor, "late")
+    assert "รอเจ้าหน้าที่แผนลงทะเบียนปีงบประมาณที่ดำเนินการอยู่" in section(governor, "late")
     assert amounts(governor) == broken_links(planner) == broken_links(governor) == []
 
 

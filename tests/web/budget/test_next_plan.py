@@ -29,8 +29,11 @@ from workflows.core.calendar import day_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
 from workflows.plans.content.new_plan.previous_results import results_chapter
-from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.queries import working_copy
+from workflows.plans.content.storage.working_copy import writing
 
 NEXT = "/plans/FY2571-NEW/TH-55"
 
@@ -210,3 +213,19 @@ def test_the_public_plan_follows_only_released_progress(office):
 
 def test_a_project_with_a_later_planned_year_is_not_finished():
     assert not ReleasedProgress([2569, 2570], {2569: Mock(status=ProjectStatus.FINISHED)}).is_finished
+
+
+def test_a_namesake_is_not_copied_and_a_copy_follows_a_matched_issue_name(office):
+    matched = Link(kind=Kind.ISSUE, uid="economy", typed="การท่องเที่ยวและเศรษฐกิจชุมชน")
+    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+        copy.add(Item(uid="economy", body=Issue(name="เศรษฐกิจสร้างสรรค์")))
+        copy.add(Item(uid="imported", body=Project(name="ถนนท่องเที่ยว", links=(matched,))))
+    planner = office.browser("planner")
+    url = f"{NEXT}/previous/projects"
+    assert set(html.fromstring(planner.get(url).text).xpath("//@data-offer")) == {"same-name", "never", "early"}
+
+    planner.post(url, {"uid": ["road", "never"]})
+
+    draft = draft_of(office)
+    assert {project.uid for project in draft.every(Project)} == {"imported", "never"}
+    assert [link.uid for link in draft.items["never"].body.links] == ["economy"]

@@ -9,6 +9,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.support.budget.action_plans import MEETING, ActionOffice
+from tests.support.budget.evaluation import register_old_plan
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, text_of
 from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
@@ -118,7 +119,15 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
     office.do("governor", "sign_submission", "sign")
     assert office.rows(Sending, Sending.element_id == "sign_submission")[0].reason == "Sent separately"
     assert "จัดส่งแผนที่ลงนามแล้ว" in next_step(office)
+    to_send = "//*[@aria-labelledby='group-to-send']"
+    assert "ต้องส่งแผนภายใน" in text_at(office, "planner", "/tasks", to_send)
+    assert not text_at(office, "governor", "/tasks", to_send)
+    office.engine.run_due()
+    notifications = text_at(office, "planner", "/notifications", "//main")
+    assert "ส่งแผนแล้ว" not in notifications
+    assert "หน่วยงานของท่านต้องส่งหนังสือ" in notifications
     office.submit(office.decisions(decided("central_team", "approve")))
+    assert not text_at(office, "planner", "/tasks", to_send)
     assert "ยืนยันหนังสือที่บันทึกไว้" in next_step(office)
 
 
@@ -177,3 +186,17 @@ def test_the_secretary_explains_the_missing_files_of_an_action_plan(sqlite_url, 
         assert "No survey" in text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-concerns]")
         office.complete("sign_submission")
         assert office.rows(Sending)[-1].reason == "No survey"
+
+
+def test_an_announced_plan_is_not_in_force_before_its_period(office):
+    register_old_plan(office)
+    office.start_after("committee")
+    office.do("governor", "sign_submission", "sign", comment="Sent separately")
+    office.receive(decided("cabinet", "approve"))
+    office.announce()
+
+    assert "มีผลใช้ตั้งแต่ 1 ตุลาคม" in next_step(office)
+    plans = html.fromstring(office.browser("planner").get("/plans").text)
+    statuses = [chip.text_content().strip() for chip in plans.find_class("plan-chips")]
+    assert statuses == ["ประกาศแล้ว ยังไม่เริ่มใช้", "มีผลใช้แล้ว"]
+    assert "FY2566-REG1" in text_at(office, "planner", "/p/TH-55", "//*[@data-in-force]//a/@href")

@@ -16,7 +16,7 @@ from workflows.budget.evaluation.carried_results import is_contracted_one_off, i
 from workflows.budget.evaluation.figures import OUTCOMES, ProjectResult
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.new_plan.copying import can_carry_over, carry_projects, previous_content
+from workflows.plans.content.new_plan.copying import can_carry_over, carry_projects, previous_content, projects_to_carry
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.working_copy import writable
@@ -67,8 +67,9 @@ class CarryForm(Form):
         names = {project.uid: project.body.name for project in source.every(Project)}
         shift = draft.frame.first_year - source.frame.first_year
         first_year = to_buddhist_year(draft.frame.first_year)
+        missing = projects_to_carry(source, draft)
         for uid, name in names.items():
-            if uid not in draft.items:
+            if uid in missing:
                 money = source.money(uid)
                 years = [to_buddhist_year(year + shift) for year, satang in money.items() if satang]
                 result = results.get(uid)
@@ -100,7 +101,8 @@ def choose_projects(plan_key: str) -> ResponseReturnValue:
         document = writable(read, plan_key, actor=current_user.actor)
         form = CarryForm(read, document)
     if form.submit(lambda uow: carry_projects(uow, plan_key, form.uid)):
-        flash(_("Projects copied from the previous plan: %(count)s.", count=len(form.uid)), "done")
+        count = sum(offer.uid in form.uid for offer in form.offers)
+        flash(_("Projects copied from the previous plan: %(count)s.", count=count), "done")
         endpoint = "writing.index" if form.begins_plan else "projects.index"
         return redirect(url_for(endpoint, **(request.view_args or {})), 303)
     return form.render("evaluation/carried_projects.html", document=document)

@@ -82,8 +82,8 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         return notice_period_message(int(str(error.facts["days"])), as_day(error.facts["first"]))
     if error.code == "opinions_unanswered" and "round" in error.facts:
         opinions_message = _(
-            "Round %(number)s of the consultation has %(unanswered)s opinions without result or reason, and %(held)s "
-            "that are held. The plan's drafters must resolve them in the register of opinions first.",
+            "Round %(number)s of the consultation has open opinions (without result or reason: %(unanswered)s; "
+            "held: %(held)s). The plan's drafters must resolve them in the register of opinions first.",
             number=str(error.facts["round"]).rpartition("/")[2],
             **{name: f"{error.facts[name]:,}" for name in ("unanswered", "held")},
         )

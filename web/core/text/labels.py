@@ -154,6 +154,7 @@ PLAN_STATES: dict[str, LazyString] = {
     "superseded": _l("superseded registration"),
 }
 PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
+    "upcoming": _l("published, not yet in force"),
     "resolved": _l("passed, waiting for the circular"),
     "skipped_awaiting_circular": _l("review step skipped, waiting for the circular"),
     "skipped_to_publish": _l("review step skipped, to be published"),

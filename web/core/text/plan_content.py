@@ -152,6 +152,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.DUPLICATE: _l("The project seems to repeat another."),
     Gap.ALIKE: _l("Another project nearby or with a similar name includes the same works."),
     Gap.LEFT_OF_OFFER: _l("It came from an offer whose answer has since changed, but it still counts in the plan."),
+    Gap.IN_CLUSTER_PLAN: _l("The cluster has accepted this project, so its budget would be requested twice."),
     Gap.OPEN_COMMENT: _l("A comment on the content is not resolved yet."),
 }
 COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
@@ -169,6 +170,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.SMALL_AMOUNT: _l("Amounts below 1,000 baht, where millions may be meant"),
     Gap.DUPLICATE: _l("Projects that may repeat another, so that their budget counts twice"),
     Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan despite a changed answer"),
+    Gap.IN_CLUSTER_PLAN: _l("Projects whose budget the cluster also requests"),
     Gap.ALIKE: _l("Projects with the same works as another, nearby or with a similar name"),
 }
 """The wording of findings that are shown with a count instead of beside an object."""

@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text import labels
+from web.core.text.dispatch import dispatch_instruction
 from web.core.text.formatting import weekday_date
 from web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
 from workflows.core.form_values import day, number, rows, text
@@ -152,6 +153,8 @@ def _describe_next_step(facts: Mapping[str, object]) -> LazyString:
 
 def _describe_submission(facts: Mapping[str, object]) -> str:
     """Describe a submission by signature, with the number of the official letter, or return ""."""
+    if facts.get("office_sends"):
+        return dispatch_instruction(None)
     if letter := text(facts, "letter"):
         return str(_("The plan was submitted under letter no. %(number)s.", number=letter))
     return str(_("The plan was submitted.")) if "letter" in facts else ""

@@ -33,6 +33,7 @@ class RemainingStep(NamedTuple):
     url: str
     stage: str
     is_delegated: bool = False  # every topic that is left is assigned to another office
+    has_own_due_dates: bool = False  # the task's due date does not apply
 
 
 def task_of(read: Reading, round_page: RoundPage) -> Task | None:
@@ -66,7 +67,11 @@ def steps_left(read: Reading, round_page: RoundPage, counts: OpinionCounts | Non
     if not round_.is_final:
         if counts and (count := counts.held):
             summary = ngettext("%(n)s held opinion to review", "%(n)s held opinions to review", count, n=f"{count:,}")
-            steps.append(RemainingStep(summary, _("Review held opinions"), round_page.url("held"), "read"))
+            steps.append(
+                RemainingStep(
+                    summary, _("Review held opinions"), round_page.url("held"), "read", has_own_due_dates=True
+                )
+            )
         if counts and (count := counts.unsorted):
             summary = ngettext("%(n)s opinion left to sort", "%(n)s opinions left to sort", count, n=f"{count:,}")
             steps.append(RemainingStep(summary, _("Sort into topics"), round_page.url("sort"), "read"))

@@ -65,9 +65,10 @@ def desk(cycle: str, unit: str, number: int) -> str:
         next_step = min(steps, key=lambda step: step.is_delegated, default=None)
         page = offset_page("page", listing.count_topics(session, round_, *round_page.own_groups))
         is_offered = task and task.is_offered_to(current_user.person_id, current_user.actor.groups)
+        due_task = None if next_step and next_step.has_own_due_dates else task
         return round_page.render(
             "desk.html",
-            heading=with_due_date(next_step.words, round_page, task) if next_step else "",
+            heading=with_due_date(next_step.words, round_page, due_task) if next_step else "",
             first=next_step,
             steps=steps,
             counted=counts,

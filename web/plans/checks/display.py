@@ -24,6 +24,7 @@ from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.checks.blocking_rules import filter_blocking, rules_at, strictest_rules
 from workflows.plans.content.checks.cited_baselines import baseline_findings
+from workflows.plans.content.checks.cluster_findings import cluster_findings
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings, by_weight
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
@@ -138,6 +139,8 @@ def working_copy_findings(
     trees = trees_of(read.session, content)
     baselines = baseline_findings(read.session, content)
     live = live_findings(read.session, content) + lesson_findings(read.session, content)
+    if Gap.IN_CLUSTER_PLAN in project_gaps:
+        live += cluster_findings(read.session, content)
     findings = all_findings(
         content, trees, of_projects=project_gaps, among=among, strays=strays, baselines=baselines, live=live
     )

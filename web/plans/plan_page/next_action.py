@@ -16,14 +16,12 @@ from web.plans.plan_page.status import Wait
 from workflows.core.hooks import Hook
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.queries import latest_request_about
-from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Document
+from workflows.plans.paper_records.dispatch import signature_to_dispatch
 from workflows.plans.paper_records.options import LETTER_TASKS
 from workflows.plans.paper_records.recording import subject_of
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.rules.paper_source import RECORD_LETTER
-
-_MIN_REMINDER_PERIOD: Final = dt.timedelta(days=7)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,16 +55,8 @@ def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -
 
 
 def _dispatch_reminder(document: Document, page: PlanPage, now: dt.datetime) -> NextAction | None:
-    """Return a reminder to send the signed plan.
-
-    Nobody records the dispatch, so the reminder stays until the deadline has passed or a reply is recorded.
-    """
-    completed_steps = [step for step in page.steps if step.done_at and step.element_id in {*SIGNINGS, RECORD_LETTER[1]}]
-    if not completed_steps or completed_steps[-1].element_id not in SIGNINGS:
-        return None
-    signature = completed_steps[-1]
-    is_recent = signature.finished_at is not None and now <= signature.finished_at + _MIN_REMINDER_PERIOD
-    if not is_recent and (signature.due is None or signature.due < now):
+    """Return a reminder to send the signed plan."""
+    if (signature := signature_to_dispatch(page, now)) is None:
         return None
     cycle, unit = document.plan_key.split("/", 1)
     afterwards = _("If it has been sent, wait for the reply and record it.")

@@ -232,7 +232,7 @@ class PlanView:
     @property
     def status_text(self) -> str:
         """The plan's status in a few words."""
-        return plan_status_label(self.page.summary.standing, self.current_stage)
+        return plan_status_label(self.page.current_standing, self.current_stage)
 
     @property
     def phases(self) -> list[Phase]:

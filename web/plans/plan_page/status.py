@@ -18,7 +18,7 @@ from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import latest_valid_decision
 from workflows.plans.states import DocumentState, InputState
-from workflows.plans.tracking.plan_status import INTAKE, REVIEW, WINDOW
+from workflows.plans.tracking.plan_status import INTAKE, REVIEW, UPCOMING, WINDOW
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 """Counts the working days after the day of one moment, up to the day of a later one."""
@@ -148,6 +148,9 @@ def _describe_idle_plan(page: PlanPage) -> str:
         return f"{standing} · {translated(skipped.name)}: {skipped_by(skipped)}"
     if page.summary.has_skipped_review and page.announced_on:
         return str(_("Published on %(date)s, although a review step was skipped.", date=long_date(page.announced_on)))
+    if page.current_standing == UPCOMING:
+        start = long_date(page.summary.starts_on)
+        return str(_("Published on %(date)s; in force from %(start)s.", date=long_date(page.announced_on), start=start))
     sentences_by_state: dict[str, str] = {
         DocumentState.PLANNED: _("Not started yet."),
         DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=submitted_on),

@@ -14,12 +14,15 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_forms.values import clean_text
+from web.plans.exchange.labels import incoming_label
 from web.plans.working_copy import load_workspace, plan_to_write
 from web.plans.writing.views import blueprint
 from workflows.plans.content.objects.tree import ObjectOrigin
 from workflows.plans.content.offers.answering import take_from_edition
 from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
 from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, get_search_scope
+from workflows.plans.models import PackageKind
+from workflows.plans.paper_records.exchange.queries import latest_received
 from workflows.plans.states import PlanLevel
 
 _MAX_QUERY_LENGTH: Final = 200
@@ -43,10 +46,16 @@ def members(cycle: str, unit: str) -> str:
         rows = [
             (project, province_sources[project.sha256]) for project in search.page(skip=page.offset, limit=PAGE_SIZE)
         ]
+        imported_editions = {
+            file.sender: incoming_label(file.kind, file.edition, file.sender)
+            for file in latest_received(read.session, space.document).values()
+            if file.kind == PackageKind.EDITION
+        }
         return render_template(
             "writing/members.html",
             space=space,
             lines=rows,
+            imported_editions=imported_editions,
             paged=page,
             sought=query,
             plans=len(province_sources),

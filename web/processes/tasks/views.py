@@ -34,7 +34,7 @@ from web.processes.tasks.inbox_page.open_consultations import open_consultations
 from web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
 from web.processes.tasks.inbox_page.other_positions import administrator_position, confirmations_for, offered_position
 from web.processes.tasks.inbox_page.rows import make_row_renderer
-from web.processes.tasks.inbox_page.submitted_plans import find_submitted_plans
+from web.processes.tasks.inbox_page.submitted_plans import find_submitted_plans, plans_to_send
 from web.processes.tasks.page import (
     TaskPageView,
     build_detail,
@@ -84,6 +84,7 @@ def inbox() -> str:
         )
         owed = [] if listing.searched else owed_inputs(read, current_user)
         submitted_plans = [] if listing.searched else find_submitted_plans(read, current_user)
+        to_send = plans_to_send(read, current_user, submitted_plans)
         rounds = [] if listing.searched else open_consultations(read, current_user)
         shows_to_do = listing.criteria.active_tab is TaskList.TO_DO
         shows_waiting = listing.criteria.tab is TaskList.WAITING and not (listing.filtered or listing.criteria.after)
@@ -100,8 +101,13 @@ def inbox() -> str:
         return render_template(
             "tasks/inbox.html",
             inbox=add_to_tab_counts(
-                listing, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(submitted_plans)}
+                listing,
+                {
+                    TaskList.TO_DO: approvals + len(rounds) + len(to_send),
+                    TaskList.WAITING: len(owed) + len(submitted_plans),
+                },
             ),
+            to_send=to_send if shows_to_do else {},
             rounds=rounds if shows_to_do else (),
             owed=owed if shows_waiting else (),
             above=submitted_plans if shows_waiting else (),

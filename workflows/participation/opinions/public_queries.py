@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.models import Unit
@@ -157,6 +158,14 @@ def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
     query = query.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
     rows = session.execute(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MAX_LISTED))
     return {row[0]: row[1] for row in rows}
+
+
+def cycle_in_force(session: Session, unit: Unit, *, now: dt.datetime) -> str | None:
+    """Return the cycle code of the unit's newest announced development plan whose period has started."""
+    query = select(Cycle.code).join(Document, Document.cycle_id == Cycle.id)
+    query = query.where(Document.unit == unit.code, Document.state == DocumentState.ANNOUNCED, DEVELOPMENT_CYCLE)
+    query = query.where(Cycle.plan_from <= fiscal_year(day_of(now)))
+    return session.scalar(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(1))
 
 
 def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.datetime) -> PublicPlan | None:

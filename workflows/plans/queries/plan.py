@@ -9,7 +9,9 @@ from dataclasses import dataclass, replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import shared_row
+from workflows.core.fiscal_years import fiscal_year_start
 from workflows.core.lazy_property import lazy_property
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SIGNINGS
@@ -42,7 +44,7 @@ from workflows.plans.queries.skipped_decisions import LeftOutView, skips_of_plan
 from workflows.plans.records import STEPS
 from workflows.plans.rules.steps import stages_of
 from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, plan_statuses
+from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, UPCOMING, WITH_SKIPS, Pending, plan_statuses
 from workflows.plans.tracking.progress import WorkingDays
 
 
@@ -61,6 +63,12 @@ class PlanSummary:
     state: str
     instance_id: str | None
     standing: str  # see workflows.plans.tracking.plan_status.plan_statuses
+    starts_on: dt.date  # the first day of the plan's period
+
+    def standing_at(self, now: dt.datetime) -> str:
+        """Return the status to show. An announced plan is not in force before its period starts."""
+        is_upcoming = self.standing == DocumentState.ANNOUNCED and day_of(now) < self.starts_on
+        return UPCOMING if is_upcoming else self.standing
 
     @property
     def awaits_circular(self) -> bool:
@@ -106,6 +114,11 @@ class PlanPage:
         """The plan as lists show it."""
         standing = plan_statuses(self._session, [self._document])[self._document.id]
         return summary_of(self._document, self._cycle, self._unit, standing)
+
+    @property
+    def current_standing(self) -> str:
+        """The status to show today."""
+        return self.summary.standing_at(self._now)
 
     @lazy_property
     def steps(self) -> tuple[StepView, ...]:
@@ -299,4 +312,5 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str)
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
         standing=standing,
+        starts_on=fiscal_year_start(cycle.fiscal_year if document.is_action_plan else cycle.plan_from),
     )

@@ -16,8 +16,10 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
+from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.lifecycle import drafters_of, signer_of
 from workflows.plans.models import (
@@ -103,11 +105,15 @@ def notify_decision(
     facts = _decision_facts(session, document, decision)
     next_action = _next_action_for_plan(document, decision)
     key = f"decision:{decision.id}"
-    if decision.paper_id and session.get_one(PaperRecord, decision.paper_id).kind == PaperRecordKind.BEFORE_ADOPTION:
+    paper = session.get_one(PaperRecord, decision.paper_id) if decision.paper_id else None
+    is_before_adoption = paper is not None and paper.kind == PaperRecordKind.BEFORE_ADOPTION
+    if is_before_adoption:
         # Later steps may be long done, and an open task has its own notification.
         facts["next"] = next_action = NextAction.NOTHING
     if decision.outcome == DecisionOutcome.SIGN and decision.subject != DecisionSubject.REVIEW:
         facts["letter"] = letter
+        if not is_before_adoption and served_unit_code(session) != NATION:
+            facts["office_sends"] = True
     _notify_positions(
         session,
         document.plan_key,

@@ -34,6 +34,7 @@ from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, PlanLe
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
+UPCOMING: Final = "upcoming"  # the plan is announced, but its period has not started
 REFUSED: Final = "refused"  # the plan was rejected and is back with its unit
 DEFERRED: Final = "deferred"  # a body has postponed the plan to its next meeting
 SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)

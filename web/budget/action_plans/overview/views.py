@@ -26,6 +26,7 @@ from web.core.forms.page_forms import (
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
+from web.core.task_forms.translation import translated_form
 from web.core.task_forms.values import Wrong
 from web.core.text.areas import area_name
 from web.core.text.formatting import fiscal_year
@@ -182,7 +183,7 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
         folded(date_field("date", _("Date of the circular"), required=False, within=ISSUED_DATE_LIMITS)),
         *collapsed_fields,
     )
-    return page_form(read, schema("action-opening", *fields))
+    return page_form(read, translated_form(schema("action-opening", *fields)))
 
 
 def satang_in(form: BoundForm, key: str) -> int | None:

@@ -11,6 +11,7 @@ from web.plans.projects.working_copy import AssignedOffice, project_space
 from web.plans.working_copy import Workspace, plan_url_arguments, resolve_plan_access
 from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, list_candidate_projects
 from workflows.budget.action_plans.proposals.initial_content import source_of
+from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
 from workflows.plans.content.objects.project_names import administration_name
 from workflows.plans.content.storage.working_copy import writable_share
 from workflows.plans.models import Document
@@ -44,9 +45,10 @@ def open_candidates(read: Reading, workspace: Workspace, office: AssignedOffice 
     share = office.writes if office else None
     if source is None or not workspace.may_write:
         return []
+    in_cluster_plan = accepted_by_cluster(read.session, workspace.whole.frame)
     available = (
         candidate
-        for candidate in list_candidate_projects(source.content(read.session), workspace.whole)
+        for candidate in list_candidate_projects(source.content(read.session), workspace.whole, in_cluster_plan)
         if candidate.is_open_to(share)
     )
     return sorted(available, key=lambda candidate: not candidate.is_led_by(share))

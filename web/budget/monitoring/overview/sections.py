@@ -78,7 +78,7 @@ def register_step(overview: MonitoringOverview) -> SummaryLine:
         text = _("Match lines") if overview.own else _("Import a statement")
         return next_step_line(overview, text, url_for(endpoint, year_id=year.id))
     return next_step_line(
-        overview, _("Register the project list"), url_for("progress_sheet.register", year=overview.fiscal_year)
+        overview, _("Register a running year"), url_for("progress_sheet.register", year=overview.fiscal_year)
     )
 
 

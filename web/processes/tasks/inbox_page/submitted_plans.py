@@ -3,19 +3,28 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from sqlalchemy import bindparam, select
 
-from web.core.composition import Reading
+from web.core.composition import Reading, directory
+from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.visibility import visibility_of_user
+from web.core.text.dispatch import dispatch_instruction
 from web.core.users.current_user import SignedIn
+from workflows.organization.approvals.queries import latest_request_about
+from workflows.plans.editions.lifecycle import drafts_for, get_document
 from workflows.plans.models import Cycle, Document
+from workflows.plans.paper_records.dispatch import signature_to_dispatch
+from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.queries import PlanPage
+from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import DocumentState
 
 _MAX_PLANS: Final = 10
 _SUBMITTED_PLANS: Final = (
-    select(Document.title, Cycle.code, Document.unit, Document.submitted_at)
+    select(Document.title, Cycle.code, Document.unit, Document.submitted_at, Document.plan_key, Document.level)
     .join(Cycle, Cycle.id == Document.cycle_id)
     .where(Document.unit == bindparam("unit"), Document.state == DocumentState.SUBMITTED)
     .order_by(Document.id.desc())
@@ -30,6 +39,8 @@ class SubmittedPlan(NamedTuple):
     cycle: str
     unit: str
     since: dt.datetime | None
+    key: str
+    level: str
 
 
 def find_submitted_plans(read: Reading, user: SignedIn) -> list[SubmittedPlan]:
@@ -43,3 +54,18 @@ def find_submitted_plans(read: Reading, user: SignedIn) -> list[SubmittedPlan]:
     return [
         SubmittedPlan(*row) for row in read.session.connection().execute(_SUBMITTED_PLANS, {"unit": visibility.home})
     ]
+
+
+def plans_to_send(read: Reading, user: SignedIn, plans: Sequence[SubmittedPlan]) -> dict[SubmittedPlan, str]:
+    """Return the signed plans that the user's office sends by letter, each with its instruction and deadline."""
+    instructions = {}
+    for plan in plans:
+        if not drafts_for(user.actor.groups, plan.level, plan.unit) or not own_unit():
+            continue
+        document = get_document(read.session, plan.key)
+        page = PlanPage(read.session, document, now=read.now, working_days=directory().working_days)
+        reply = next((step for step in page.waiting if (step.process_id, step.element_id) == RECORD_LETTER), None)
+        signature = signature_to_dispatch(page, read.now)
+        if reply and signature and latest_request_about(read.session, subject_of(reply.task_id)) is None:
+            instructions[plan] = dispatch_instruction(signature.due)
+    return instructions

@@ -16,6 +16,7 @@ from workflows.organization.safeguards.last_administrator import lock_administra
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.checks.cited_baselines import baseline_findings
+from workflows.plans.content.checks.cluster_findings import cluster_findings
 from workflows.plans.content.checks.findings import ContentFinding, Gap, all_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
@@ -170,7 +171,7 @@ def check_content_file(
     strays = strays_in(session, content, sealed_at=sealed_at)
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
     trees = trees_of(session, content, sealed_at=sealed_at)
-    live = live_findings(session, content, sealed=sealed_at is not None)
+    live = live_findings(session, content, sealed=sealed_at is not None) + cluster_findings(session, content)
     if not sealed_at:
         live += lesson_findings(session, content)
     return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)

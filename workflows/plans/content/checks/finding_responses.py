@@ -14,6 +14,7 @@ from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
 from workflows.plans.content.checks.alignment import judgements_for, trees_of
 from workflows.plans.content.checks.cited_baselines import baseline_findings
+from workflows.plans.content.checks.cluster_findings import cluster_findings
 from workflows.plans.content.checks.findings import ContentFinding, all_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
@@ -145,6 +146,7 @@ def _get_finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> ContentFinding
     strays = strays_in(uow.session, content)
     baselines = baseline_findings(uow.session, content)
     live = live_findings(uow.session, content) + lesson_findings(uow.session, content)
+    live += cluster_findings(uow.session, content)
     findings = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
     finding = next((candidate for candidate in findings if candidate.key == key), None)
     if finding is None:

@@ -72,6 +72,7 @@ class Gap(StrEnum):
     # `other` is the same work on another stretch or nearby, has the same name, or is a similar offer
     ALIKE = "alike"
     LEFT_OF_OFFER = "left_of_offer"  # the object came from an offer whose answer does not include it
+    IN_CLUSTER_PLAN = "in_cluster_plan"  # the province still requests money for a project that its cluster accepted
     OPEN_COMMENT = "open_comment"  # not part of the content, but has a rule at each step like the others
 
 
@@ -96,6 +97,7 @@ GAPS_AFFECTING_TOTAL: Final = (
     Gap.DUPLICATE,
     Gap.ALIKE,
     Gap.LEFT_OF_OFFER,
+    Gap.IN_CLUSTER_PLAN,
     Gap.SUM_MISMATCH,
     Gap.SMALL_AMOUNT,
     Gap.NO_MONEY,

@@ -16,17 +16,18 @@ from workflows.core.calendar import day_of
 from workflows.core.richtext.walk import images
 from workflows.plans.content.baselines.commands import with_latest_baselines
 from workflows.plans.content.errors import ContentBegun
-from workflows.plans.content.linking.issues import with_issues
+from workflows.plans.content.linking.issues import find_issue, with_issues
 from workflows.plans.content.linking.merged_offices import with_merged_offices
 from workflows.plans.content.linking.offices import with_offices
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.new_plan.default_chapters import add_chapters
 from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add_results
-from workflows.plans.content.objects.issue_numbers import without_number
+from workflows.plans.content.objects.issue_numbers import title_key, without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
+from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
-from workflows.plans.content.objects.values import Link, Stage, YearValue
+from workflows.plans.content.objects.values import Kind, Link, Stage, YearValue
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.image_uses import inherit_uses
 from workflows.plans.content.storage.sealing import file_of
@@ -94,11 +95,35 @@ def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> Non
         if not copy.has_parts(None):
             _fill_empty_plan(uow, copy, source, set(uids))
             return
-        missing = _with_parts_and_sets(source, {uid for uid in uids if copy.find(uid) is None})
+        draft = copy.content()
+        missing = _with_parts_and_sets(source, projects_to_carry(source, draft).intersection(uids))
         for item in source.items.values():
             if item.uid in missing and copy.find(item.uid) is None:
                 links = tuple(_carried_link(link, source, copy, missing) for link in item.body.links)
+                links = tuple(_with_known_issue(link, draft) for link in links)
                 _add_carried(copy, source, replace(item, body=replace(item.body, links=links)))
+
+
+def projects_to_carry(source: Content, draft: Content) -> set[str]:
+    """Return the uids of the previous plan's projects that a draft has neither copied nor added under the same name."""
+    added_names = {key_of(project.body.name) for project in draft.every(Project) if project.uid not in source.items}
+    added_names.discard("")
+    return {
+        project.uid
+        for project in source.every(Project)
+        if project.uid not in draft.items and key_of(project.body.name) not in added_names
+    }
+
+
+def _with_known_issue(link: Link, draft: Content) -> Link:
+    """Link a typed issue name to the draft's issue of that name, or to the only issue that writers matched it to."""
+    if link.kind is not Kind.ISSUE or link.uid or not (key := title_key(link.typed)):
+        return link
+    if issue := find_issue(draft, link.typed):
+        return replace(link, uid=issue.uid)
+    draft_links = {other for item in draft.items.values() for other in item.body.links if other.kind is Kind.ISSUE}
+    uids = {other.uid for other in draft_links if other.uid in draft.items and title_key(other.typed) == key}
+    return replace(link, uid=uids.pop()) if len(uids) == 1 else link
 
 
 def _previous_edition(session: Session, document: Document) -> tuple[Document, int]:

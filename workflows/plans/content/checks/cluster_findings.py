@@ -1,0 +1,58 @@
+"""Finds the projects for which both a province and its cluster request money."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import bindparam, exists, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.plans.content.annual.requests import Funder, funder_of
+from workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from workflows.plans.content.models import ContentObject, Offer
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content, Frame
+from workflows.plans.content.offers.queries import IN_THE_PLAN
+from workflows.plans.content.projects.amounts import requested
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import DocumentState, PlanLevel
+
+_CLUSTER_HAS_PROJECT: Final = or_(
+    Document.level == PlanLevel.PROVINCE,  # An external cluster reports a removal in the offer's state.
+    exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into),
+)
+_ACCEPTED_UIDS: Final = (
+    select(Offer.uid)
+    .join(Document, Document.id == Offer.document_id)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .where(Cycle.fiscal_year <= bindparam("year"), Cycle.plan_to >= bindparam("year"))
+    .where(Offer.province == bindparam("province"), Offer.state.in_(sorted(IN_THE_PLAN)))
+    .where(Document.state != DocumentState.REJECTED, _CLUSTER_HAS_PROJECT)
+)
+
+
+@once_per_reading
+def accepted_by_cluster(session: Session, frame: Frame) -> frozenset[str]:
+    """Return the uids of a province's projects that its cluster accepted in this or an earlier cycle of the period."""
+    if frame.level != PlanLevel.PROVINCE:
+        return frozenset()
+    parameters = {"province": frame.unit, "year": to_buddhist_year(frame.fiscal_year)}
+    return frozenset(session.scalars(_ACCEPTED_UIDS, parameters))
+
+
+def cluster_findings(session: Session, content: Content) -> list[ContentFinding]:
+    """Return a finding for each accepted project that still requests money from the province's own budget."""
+    if not content.every(Project):
+        return []
+    return [
+        ContentFinding(Gap.IN_CLUSTER_PLAN, uid, "name")
+        for uid in sorted(accepted_by_cluster(session, content.frame))
+        if uid in content.items and _requests_own_budget(content, uid)
+    ]
+
+
+def _requests_own_budget(content: Content, uid: str) -> bool:
+    amounts = requested(content.parts(uid, Activity))
+    return any(amount.satang and funder_of(amount.source, content.frame.level) is Funder.OWN for amount in amounts)
