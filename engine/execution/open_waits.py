@@ -112,7 +112,20 @@ def _attached_task_due_at(
     element = instance.deployed.process.elements[timer.element_id]
     if element.attached_to is None or not fires_at_task_due_date(element):
         return None
-    return next((due[wait.id][0] for wait in waits if wait.element_id == element.attached_to and wait.id in due), None)
+    host = instance.deployed.process.elements[element.attached_to]
+    tasks = (wait for wait in waits if wait.element_id == host.id and wait.id in due)
+    return next((due[task.id][0] for task in tasks if timer.part in boundary_parts(host, task.part)), None)
+
+
+def boundary_parts(task: Element, part: str) -> list[str]:
+    """Return the state parts that can hold the boundary events of a task in `part`.
+
+    The instances of a parallel multi-instance task share their events, which are in an enclosing part.
+    """
+    if task.multi_instance is None or task.multi_instance.sequential:
+        return [part]
+    segments = part.split(".")
+    return [".".join(segments[:length]) for length in range(len(segments))]
 
 
 def fires_at_task_due_date(element: Element) -> bool:

@@ -11,7 +11,7 @@ from engine.bpmn.model import Element, Process, UserTaskSettings
 from engine.execution.due_dates import due_moments, spelled_due_date
 from engine.execution.handlers import HandlerCalls
 from engine.execution.open_rows import OpenRows
-from engine.execution.open_waits import DEFAULT_PRIORITY, fires_at_task_due_date
+from engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts, fires_at_task_due_date
 from engine.execution.rows import Columns, write_names
 from engine.execution.stepper import context_of, load_state, track_loaded_parts
 from engine.execution.transaction import Transaction
@@ -218,27 +218,32 @@ class _RowPreview:
 
     # -- timers -----------------------------------------------------------------------------------------------------
 
-    def _due_times_from_tasks(self) -> dict[str, dt.datetime]:
-        """Return the due time of each timer that follows its task's due date, or `NEVER` if there is none."""
+    def _due_times_from_tasks(self) -> dict[tuple[str, str], dt.datetime]:
+        """Return the due time, or `NEVER`, of each timer that follows its task, by element ID and state part."""
         due_times = {}
         for change in self._preview.tasks:
-            for event in self._new.elements[change.after["element_id"]].boundary:
+            task = self._new.elements[change.after["element_id"]]
+            for event in task.boundary:
                 if event in self._due_date_timer_ids:
-                    due_times[event] = change.after["due_at"] or NEVER
+                    for part in boundary_parts(task, change.after["part"]):
+                        due_times[event, part] = change.after["due_at"] or NEVER
         return due_times
 
-    def _preview_timer(self, job: Columns, retained: RetainedWait, due_times: Mapping[str, dt.datetime]) -> None:
+    def _preview_timer(
+        self, job: Columns, retained: RetainedWait, due_times: Mapping[tuple[str, str], dt.datetime]
+    ) -> None:
         due_at = job["due_at"]
-        if retained.now in due_times:
-            due_at = due_times[retained.now]
+        key = (retained.now, job["part"])
+        if key in due_times:
+            due_at = due_times[key]
         elif retained.wait is not None:
             assert retained.wait.due_at is not None
             due_at = retained.wait.due_at
         self._preview.timers[retained.id] = {"due_at": due_at, "created_at": retained.since or job["created_at"]}
-        if retained.now not in due_times:
+        if key not in due_times:
             self._report_time(retained.now, retained.choice or TimeChoice.KEEP, job["due_at"], due_at)
 
-    def _preview_new_timer(self, effect: Effect, due_times: Mapping[str, dt.datetime]) -> Effect:
+    def _preview_new_timer(self, effect: Effect, due_times: Mapping[tuple[str, str], dt.datetime]) -> Effect:
         """Return the effect, with the task's due time if it starts a timer that follows a task's due date.
 
         Any other timer that starts by a time choice is added to the verdict's times.
@@ -246,8 +251,8 @@ class _RowPreview:
         if not isinstance(effect, WaitOpened) or effect.wait.kind is not WaitKind.TIMER:
             return effect
         wait = effect.wait
-        if wait.element_id in due_times:
-            return WaitOpened(replace(wait, due_at=due_times[wait.element_id]))
+        if (wait.element_id, wait.part) in due_times:
+            return WaitOpened(replace(wait, due_at=due_times[wait.element_id, wait.part]))
         if wait.id in self._preview.migrated.new_timers:
             self._report_time(wait.element_id, self._preview.migrated.new_timers[wait.id][0], None, wait.due_at)
         return effect

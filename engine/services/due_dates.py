@@ -13,7 +13,7 @@ from engine.errors import ConcurrentUpdate
 from engine.events import TaskDueChanged
 from engine.execution.candidates import move_candidates
 from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.open_waits import fires_at_task_due_date
+from engine.execution.open_waits import boundary_parts, fires_at_task_due_date
 from engine.execution.run_locks import lock_instances
 from engine.execution.transaction import LockedInstance, Transaction, save_instances
 from engine.states import JobKind, JobState
@@ -46,7 +46,7 @@ _MOVE_TIMER: Final = Prepared(
 _MOVE_DUE_TIMER: Final = Prepared(
     update(JobRow)
     .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
-    .where(_JOB.kind == str(JobKind.TIMER))
+    .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER))
     .values(due_at=bindparam("at"))
 )
 
@@ -91,10 +91,12 @@ def _move_timers(tx: Transaction, move: DueMove) -> None:
     """Move the task's boundary timers that are bound to its due date or that fire exactly at the old one."""
     elements = move.run.deployed.process.elements
     previous = move.row["due_at"]
-    for event in elements[move.row["element_id"]].boundary:
+    task = elements[move.row["element_id"]]
+    for event in task.boundary:
         timer = {"run": move.run.id, "event": event}
         if fires_at_task_due_date(elements[event]):  # without a due date, the timer never fires
-            _MOVE_DUE_TIMER.put(tx.connection, {**timer, "at": move.due_at or NEVER})
+            for part in boundary_parts(task, move.row["part"]):
+                _MOVE_DUE_TIMER.put(tx.connection, {**timer, "of": part, "at": move.due_at or NEVER})
         elif move.due_at is not None and previous is not None:
             task_parameters = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
             _MOVE_TIMER.put(tx.connection, {**timer, **task_parameters})
