@@ -11,7 +11,7 @@ from engine import InstanceNotFound, Task
 from web.core.composition import Reading
 from workflows.organization.custom_cases import is_custom_case, parse_case_key
 
-_CITED: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|matter)\s*(\d{1,15})", re.IGNORECASE)
+_CITED: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|case|matter)\s*(\d{1,15})", re.IGNORECASE)
 
 
 def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
