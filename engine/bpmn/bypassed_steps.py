@@ -1,7 +1,8 @@
 """Finds the steps that a token would bypass if it were moved to another element.
 
-A "stop" is a step at which a token has to wait. Only the diagram's structure counts; conditions and variables are
-ignored.
+A "stop" is a step at which a token has to wait. Callers pass the IDs of the stops as `stops`, and the IDs of the
+elements that the instance has already visited as `entered`. Only the diagram's structure counts; conditions and
+variables are ignored.
 """
 
 from __future__ import annotations

@@ -60,15 +60,18 @@ class Correlation:
 
     def apply(self, elements: Mapping[str, Element], process: etree._Element) -> dict[str, Element]:
         """Return the elements of a process with the keys of their messages."""
-        expected: dict[str, Expression] = {}
+        subscription_keys: dict[str, Expression] = {}
         for xml in process.iterchildren(SUBSCRIPTION):
-            expected |= self._read_subscription(xml)
+            subscription_keys |= self._read_subscription(xml)
         if not self._keys_by_message:
             return dict(elements)
         process_id = str(process.get("id"))
-        return {key: self._with_keys(element, expected, process_id) for key, element in elements.items()}
+        return {
+            element_id: self._with_keys(element, subscription_keys, process_id)
+            for element_id, element in elements.items()
+        }
 
-    def _with_keys(self, element: Element, expected: Mapping[str, Expression], process_id: str) -> Element:
+    def _with_keys(self, element: Element, subscription_keys: Mapping[str, Expression], process_id: str) -> Element:
         """Return the element with correlation keys on its messages and the mappings that store those keys."""
         key_mappings: dict[str, Mapping_] = {}
         starts_process = element.kind is ElementKind.START_EVENT and element.scope == process_id
@@ -77,7 +80,7 @@ class Correlation:
             if message is None or message.id not in self._keys_by_message:
                 return message
             key, message_key = self._keys_by_message[message.id]
-            if key.id not in expected:
+            if key.id not in subscription_keys:
                 key_mappings[key.variable] = Mapping_(message_key, key.variable)
             if starts_process:
                 return message
@@ -85,16 +88,18 @@ class Correlation:
                 return replace(
                     message,
                     correlation_key=message_key
-                    if key.id in expected
+                    if key.id in subscription_keys
                     else _message_key_or_stored(message_key, key.variable),
                 )
-            if key.id in expected:
-                return replace(message, correlation_key=expected[key.id])
+            if key.id in subscription_keys:
+                return replace(message, correlation_key=subscription_keys[key.id])
             key_feel = f"if {key.variable} = null then {message_key.text} else {key.variable}"
+            # `any_until`: any message matches until this variable holds a key.
             return replace(message, correlation_key=Expression(key_feel, is_feel=True), any_until=key.variable)
 
         events = tuple(replace(event, message=with_key(event.message)) for event in element.events)
         message = with_key(element.message)
+        # `keeps` holds the mappings that store the keys in the instance.
         return replace(element, events=events, message=message, keeps=tuple(key_mappings.values()))
 
     def _read_property_paths(self, xml: etree._Element) -> dict[str, Expression] | None:

@@ -1,6 +1,10 @@
 """Reads data objects, properties, inputs and outputs as variables, and associations as mappings.
 
 A data object without a value is null. No step waits for data to become available.
+
+`read_data` collects the items while the file is parsed, and `apply_data` then adds them to the elements. `owner` is the
+ID of the process, activity or event that contains an item. Unsupported XML is recorded as "unread", for validation to
+report.
 """
 
 from __future__ import annotations

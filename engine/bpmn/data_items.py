@@ -31,9 +31,13 @@ class Association:
 class LoopData:
     """The IDs of the data items with which standard BPMN describes a multi-instance loop."""
 
+    # The list that the loop iterates over.
     collection: str = ""
+    # One iteration's member of that list.
     item: str = ""
+    # The list that collects the outputs.
     results: str = ""
+    # One iteration's output.
     result: str = ""
 
 
@@ -43,8 +47,9 @@ class DataItems:
 
     items: dict[str, str] = field(default_factory=dict)  # name by id
     references: dict[str, str] = field(default_factory=dict)  # data object by id of its reference
-    # by data object, which is often unnamed itself
+    # The name of a reference, by the ID of its data object, which often has no name of its own.
     reference_names: dict[str, str] = field(default_factory=dict)
+    # The ID of the enclosing process or sub-process, by data object ID.
     object_scopes: dict[str, str] = field(default_factory=dict)
     first_values: dict[str, Expression] = field(default_factory=dict)  # by data object
     associations: dict[str, list[Association]] = field(default_factory=dict)

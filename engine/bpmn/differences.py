@@ -103,9 +103,16 @@ def _flows_by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]
 def _compare_attributes(
     kind: str, element_id: str, before: Mapping[str, str], after: Mapping[str, str]
 ) -> Iterator[Change]:
-    for fact in dict.fromkeys((*after, *before)):
-        if before.get(fact) != after.get(fact):
-            yield Change(ChangeKind.CHANGED, element_id, kind, fact, before.get(fact), after.get(fact))
+    for attribute_path in dict.fromkeys((*after, *before)):
+        if before.get(attribute_path) != after.get(attribute_path):
+            yield Change(
+                ChangeKind.CHANGED,
+                element_id,
+                kind,
+                attribute_path,
+                before.get(attribute_path),
+                after.get(attribute_path),
+            )
 
 
 def _process_attributes(process: Process) -> dict[str, str]:

@@ -9,7 +9,7 @@ from engine.bpmn.vocabulary import SEQUENCE_FLOW
 
 
 def name_flows(root: etree._Element, definitions: Definitions) -> None:
-    """Give every flow of a file its id."""
+    """Set `id` on each flow in the XML that lacks one, matching it to a parsed flow by source and target."""
     existing_ids = {xml.get("id") for xml in root.iter(SEQUENCE_FLOW)}
     generated_ids: dict[tuple[str, str], list[str]] = {}
     for process in definitions.processes:

@@ -46,13 +46,14 @@ def move_flows_to_their_process(processes: Sequence[etree._Element], context: Pa
 
 
 class FlowReader:
-    """Reads sequence flows. `read` contains only flows whose source and target both exist."""
+    """Reads sequence flows, and keeps those whose source and target both exist."""
 
     def __init__(self, context: ParseContext) -> None:
         self._context = context
         self._pending: list[tuple[etree._Element, str]] = []
         self._next_number: dict[str, int] = {}
         self.read: dict[str, SequenceFlow] = {}
+        # Flow IDs by the ID of the node that they enter or leave.
         self.incoming: dict[str, list[str]] = {}
         self.outgoing: dict[str, list[str]] = {}
 
@@ -86,6 +87,7 @@ class FlowReader:
                     facts = {"flow": flow.id, "direction": direction, "source": flow.source, "target": flow.target}
                     rule = rules.FLOW_MISMATCH
                 problem = rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
+                # A violation of the standard that does not affect execution is only a warning.
                 context.problems.append(rules.downgrade_if_formal(problem))
 
     def _read(
@@ -99,6 +101,7 @@ class FlowReader:
         name = attributes.name("name")
         settings = Settings()
         read_saanphaen_attributes(attributes, settings.properties)
+        # Closing records the attributes that were not read, for validation to report.
         attributes.close()
         condition: Expression | None = None
         for child in xml.iterchildren("*"):

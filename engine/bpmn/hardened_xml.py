@@ -38,6 +38,7 @@ _TEXT_ATTRIBUTES = frozenset(
 )
 _WITH_BLANKS = etree.XPath("//bpmn:*[@*[normalize-space() != .]]", namespaces={"bpmn": BPMN})
 _DRAWN_WITH_BLANKS = etree.XPath("//di:*[@*[normalize-space() != .]]", namespaces={"di": BPMNDI})
+# Byte sequences which suggest that an attribute value may begin or end with whitespace.
 _WHITESPACE_HINTS = tuple(mark.encode() for mark in (' "', '="\n', '=" ', '="\t', '\n"', '\t"', "'", "&#"))
 _PROLOG_PART = re.compile(r"\s+|<\?.*?\?>|<!--.*?-->", re.DOTALL)
 
@@ -45,7 +46,7 @@ _PROLOG_PART = re.compile(r"\s+|<\?.*?\?>|<!--.*?-->", re.DOTALL)
 def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etree._Element:
     """Return the root of a well-formed BPMN file that is within the limits.
 
-    With `whole`, comments, processing instructions and CDATA are kept, so that the file can be written back.
+    With `round_trip`, comments, processing instructions and CDATA are kept, so that the file can be written back.
 
     Raises:
         UnreadableXml: The bytes are not BPMN 2.0 XML, are unsafe, or exceed the limits.
@@ -76,6 +77,7 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
     if len(data) > limits.max_bytes:
         raise _unreadable(rules.TOO_LARGE, file, limit=limits.max_bytes, size=len(data))
     text = decode_xml(data, file)
+    # This cheap estimate before parsing assumes a start tag and an end tag for each element.
     if text.count("<") > 2 * limits.max_xml_nodes:
         raise _unreadable(rules.TOO_MANY_ELEMENTS, file, limit=limits.max_xml_nodes, size=text.count("<") // 2)
     if _has_doctype(text):
@@ -192,16 +194,16 @@ def _as_blanks(declaration: re.Match[str]) -> str:
 
 def _find_limit_violations(root: etree._Element, file: str, limits: Limits) -> list[Problem]:
     problems: list[Problem] = []
-    depth = nodes = elements = 0
+    depth = xml_node_count = flow_node_count = 0
     too_deep_line: int | None = None
     for event, xml in etree.iterwalk(root, events=("start", "end")):
         if event == "end":
             depth -= 1
             continue
         depth += 1
-        nodes += 1
+        xml_node_count += 1
         tag = str(xml.tag)
-        elements += tag in NODE_KINDS
+        flow_node_count += tag in NODE_KINDS
         if depth > limits.max_depth and too_deep_line is None:
             too_deep_line = xml.sourceline
         if len(xml.attrib) > limits.max_attributes:  # checked first, because reading them takes quadratic time
@@ -218,8 +220,8 @@ def _find_limit_violations(root: etree._Element, file: str, limits: Limits) -> l
             problems.append(problem)
     if too_deep_line is not None:
         problems.append(rules.TOO_DEEP.problem(file=file, line=too_deep_line, limit=limits.max_depth))
-    if nodes > limits.max_xml_nodes:
-        problems.append(rules.TOO_MANY_ELEMENTS.problem(file=file, limit=limits.max_xml_nodes, size=nodes))
-    if elements > limits.max_elements:
-        problems.append(rules.TOO_MANY_ELEMENTS.problem(file=file, limit=limits.max_elements, size=elements))
+    if xml_node_count > limits.max_xml_nodes:
+        problems.append(rules.TOO_MANY_ELEMENTS.problem(file=file, limit=limits.max_xml_nodes, size=xml_node_count))
+    if flow_node_count > limits.max_elements:
+        problems.append(rules.TOO_MANY_ELEMENTS.problem(file=file, limit=limits.max_elements, size=flow_node_count))
     return problems

@@ -1,4 +1,8 @@
-"""Fills in the conditions, task types and message names that only Camunda 8 requires in a file."""
+"""Fills in missing flow conditions, task types and message names after a process has been read.
+
+Camunda 8 requires a file to state them, so nothing is filled in for a file that follows its rules. Other tools allow
+them to be omitted. Assumptions are reported in `context.problems`.
+"""
 
 from __future__ import annotations
 

@@ -1,5 +1,7 @@
 """Translates values and conditions in the Unified Expression Language (`${…}`, `#{…}`) to FEEL.
 
+Java process engines use this language under the name JUEL. FEEL is the expression language of this engine.
+
 The grammar is that of JSR-341, chapter 1, without lambdas and assignments. The common methods `equals`, `size` and
 `isEmpty` become FEEL operators and functions. Anything else that needs Java (methods, functions, the other engine's
 objects) has no FEEL equivalent and is rejected with a reason.
@@ -76,6 +78,7 @@ _BINARY: Final[dict[str, tuple[int, str]]] = {
 }
 
 
+# Raised when an expression has no FEEL equivalent. `reason` is shown to the diagram's author.
 class Untranslatable(ValueError):
     """Expected a value or condition without calls, but the expression is none; the reason is for people."""
 

@@ -15,24 +15,25 @@ def read_lanes(
     lane_sets: Iterable[etree._Element], nodes: Mapping[str, object], context: ParseContext
 ) -> dict[str, str]:
     """Return the innermost lane's name (or id) by element id; an inner lane is read after its outer one."""
-    lane_of: dict[str, str] = {}
-    waiting = list(lane_sets)[::-1]
-    while waiting:
-        lane_set = waiting.pop()
+    lane_by_element: dict[str, str] = {}
+    pending_lane_sets = list(lane_sets)[::-1]
+    while pending_lane_sets:
+        lane_set = pending_lane_sets.pop()
+        # Closing records the attributes that were not read, for validation to report.
         Attributes(lane_set, context, lane_set.get("id")).close()
         assigned_ids: set[str] = set()  # elements that are already in a lane of this set
         for lane in lane_set.iterchildren("*"):
             if lane.tag != v.LANE:
                 _record_unread_child(lane, lane_set, context)
                 continue
-            child_lane_sets = _read_lane(lane, lane_of, nodes, assigned_ids, context)
-            waiting.extend(child_lane_sets)
-    return lane_of
+            child_lane_sets = _read_lane(lane, lane_by_element, nodes, assigned_ids, context)
+            pending_lane_sets.extend(child_lane_sets)
+    return lane_by_element
 
 
 def _read_lane(
     lane: etree._Element,
-    lane_of: dict[str, str],
+    lane_by_element: dict[str, str],
     nodes: Mapping[str, object],
     assigned_ids: set[str],
     context: ParseContext,
@@ -47,7 +48,7 @@ def _read_lane(
         if child.tag == v.FLOW_NODE_REF:
             reference = context.text_in(child, lane_id)
             if reference in nodes:
-                lane_of[reference] = name
+                lane_by_element[reference] = name
                 if reference in assigned_ids:
                     context.report(rules.LANE_TWICE, child, lane_id, lane=name, reference=reference)
                 assigned_ids.add(reference)

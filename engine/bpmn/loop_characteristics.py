@@ -1,4 +1,9 @@
-"""Reads the standard loop and multi-instance characteristics of an activity."""
+"""Reads the standard loop and multi-instance characteristics of an activity.
+
+XML that is not interpreted is recorded as "unread", for validation to report. `Attributes.close` does that for every
+attribute that nobody asked for, which is why `id` is read and discarded. `Roots` holds the file's top-level
+declarations, such as events and data items.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +45,7 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     attributes.text("id")
     sequential = attributes.flag("isSequential", default=False)
     behavior = attributes.choice("behavior", "All", "None", "One", "Complex")
+    # The behavior "None" throws an event after every iteration, and "One" only after the first.
     none_event, one_event = (
         _read_event_reference(attributes, f"{name}BehaviorEventRef", roots, context) for name in ("none", "one")
     )
@@ -47,7 +53,7 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     cardinality: Expression | None = None
     completion: Expression | None = None
     complex_events: list[tuple[Expression, EventDefinition]] = []
-    loop: Attributes | None = None
+    zeebe_loop: Attributes | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.LOOP_CARDINALITY:
             cardinality = read_formal_expression(child, context, element_id, is_condition=True)
@@ -57,8 +63,8 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
             complex_events += _read_complex(child, element_id, roots, context)
         elif child.tag == v.EXTENSION_ELEMENTS:
             for setting in child.iterchildren("*"):
-                if setting.tag == zeebe("loopCharacteristics") and loop is None:
-                    loop = Attributes(setting, context, element_id)
+                if setting.tag == zeebe("loopCharacteristics") and zeebe_loop is None:
+                    zeebe_loop = Attributes(setting, context, element_id)
                     context.text_in(setting, element_id)
                 else:
                     context.record_unread(setting, element_id)
@@ -66,10 +72,10 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
             context.record_unread(child, element_id)
     multi_instance = MultiInstance(
         sequential=sequential,
-        input_collection=loop.expression("inputCollection") if loop else None,
-        input_element=loop.name("inputElement") if loop else None,
-        output_collection=loop.name("outputCollection") if loop else None,
-        output_element=loop.expression("outputElement") if loop else None,
+        input_collection=zeebe_loop.expression("inputCollection") if zeebe_loop else None,
+        input_element=zeebe_loop.name("inputElement") if zeebe_loop else None,
+        output_collection=zeebe_loop.name("outputCollection") if zeebe_loop else None,
+        output_element=zeebe_loop.expression("outputElement") if zeebe_loop else None,
         completion_condition=completion,
         cardinality=cardinality,
         behavior=behavior,
@@ -77,8 +83,8 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
         one_event=one_event,
         complex_events=tuple(complex_events),
     )
-    if loop:
-        loop.close()
+    if zeebe_loop:
+        zeebe_loop.close()
     return multi_instance
 
 

@@ -23,6 +23,8 @@ def carried_messages(
 ) -> dict[str, Message]:
     """Return a message for each message event, send or receive task that names none and ends a message flow.
 
+    With `by_name`, a created message is matched by its name alone, without a correlation key.
+
     Elements that are connected by message flows, directly or indirectly, exchange one message. It is the message that
     one of the elements or flows names. Otherwise a message is created with the flow's name, or with its ID if the name
     is not unique. A group that names several messages is ambiguous and is skipped.

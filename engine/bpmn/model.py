@@ -1,5 +1,9 @@
 """The typed, immutable model of a parsed BPMN file. It describes the XML's meaning, not its execution.
 
+Settings that BPMN leaves open use the `zeebe:` extensions of Camunda 8. A binding says which version of a process,
+decision or form is used. A bundle is the set of files that are deployed together. Every `line` field is a line number
+in the XML file.
+
 Everything in the file is either in the model or in `Definitions.unread`, so nothing is dropped silently. As in Camunda
 8, a text that starts with `=` is a FEEL expression (stored without the `=` in `Expression.text`), and any other text is
 a literal.
@@ -118,7 +122,7 @@ class EventDefinition:
     condition: Expression | None = None
     code_variable: str | None = None  #: The variable that receives the caught error or escalation code.
     message_variable: str | None = None  #: The variable that receives the caught error's message.
-    any_code: bool = False  #: The file has no code, so an ID is used. Other codes are caught as a fallback.
+    any_code: bool = False
     sources: tuple[str, ...] = ()  #: For a link event, the IDs of the sources that the file declares.
 
 
@@ -134,7 +138,9 @@ class MultiInstance:
     completion_condition: Expression | None = None
     cardinality: Expression | None = None  # bpmn:loopCardinality
     behavior: str = "All"  # All | None | One | Complex: when an instance that completes throws an event
+    # Thrown after every iteration if `behavior` is "None".
     none_event: EventDefinition | None = None
+    # Thrown after the first iteration if `behavior` is "One".
     one_event: EventDefinition | None = None
     complex_events: tuple[tuple[Expression, EventDefinition], ...] = ()
 
@@ -216,7 +222,8 @@ class DecisionSettings:
     result_variable: str | None = None
     binding: str = "latest"  # latest | deployment | versionTag
     version_tag: str | None = None
-    # resultList | singleResult | collectEntries | singleEntry | variables; "" for the value
+    # The shape of the stored result: resultList, singleResult, collectEntries, singleEntry or variables. If it is
+    # empty, the decision's value is stored as it is.
     result_as: str = ""
 
 

@@ -1,4 +1,9 @@
-"""Reads a flow node's attributes, events, loop and settings into an `Element`. Flows are added later."""
+"""Reads a flow node's attributes, events, loop and settings into an `Element`. Flows are added later.
+
+A flow node is an activity, event or gateway. `Roots` holds the file's top-level declarations, such as messages. An
+attribute is read only for the kinds of node that can have it, so that `Attributes.close` records a misplaced one as
+"unread" for validation to report.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +36,7 @@ from engine.bpmn.vocabulary import namespace
 
 _WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
 _WITH_OPERATION = _WITH_MESSAGE | {ElementKind.SERVICE_TASK}
+# The field of `_NodeChildren` that receives a condition, by kind of node and child tag.
 _CONDITIONS = {
     (ElementKind.COMPLEX_GATEWAY, v.ACTIVATION_CONDITION): "activation",
     (ElementKind.AD_HOC_SUB_PROCESS, v.COMPLETION_CONDITION): "completion",
@@ -76,6 +82,7 @@ def _is_computed_name(name: str, context: ParseContext) -> bool:
     Camunda 8 as its platform, names are always literals.
     """
     if context.uses_camunda_8_rules:
+        # `written` is set only if the text was translated to FEEL.
         return not context.declares_camunda_8 and bool(expression(name).written)
     return is_juel(name) or has_feel_prefix(name)
 
@@ -87,12 +94,12 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     element_id = attributes.element_id or ""
     if not element_id:
         context.report(rules.MISSING_ID, xml, None, tag=v.local(str(xml.tag)))
-    parts = _read_parts(xml, kind, element_id, roots, context)
-    settings = parts.settings
+    children = _read_parts(xml, kind, element_id, roots, context)
+    settings = children.settings
     read_saanphaen_attributes(attributes, settings.properties)
     is_boundary = kind is ElementKind.BOUNDARY_EVENT
     is_start = kind is ElementKind.START_EVENT
-    is_gateway = kind is ElementKind.EVENT_BASED_GATEWAY
+    is_event_gateway = kind is ElementKind.EVENT_BASED_GATEWAY
     catches = is_boundary or is_start or kind is ElementKind.INTERMEDIATE_CATCH_EVENT
     reference = attributes.reference("messageRef") if kind in _WITH_MESSAGE else None
     has_operation = kind in _WITH_OPERATION and not context.uses_camunda_8_rules
@@ -108,30 +115,32 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         kind=kind,
         scope=scope,
         name=name,
-        documentation="\n".join(parts.documentation) or None,
+        documentation="\n".join(children.documentation) or None,
         default_flow=attributes.reference("default") if kind in _WITH_DEFAULT else None,
-        events=tuple(_resolve_events(parts, "" if context.uses_camunda_8_rules else element_id)),
+        events=tuple(_resolve_events(children, "" if context.uses_camunda_8_rules else element_id)),
         attached_to=attributes.reference("attachedToRef") if is_boundary else None,
-        interrupting=_interrupts(attributes, interrupting_attribute, parts, context)
+        interrupting=_interrupts(attributes, interrupting_attribute, children, context)
         if is_boundary or is_start
         else True,
         triggered_by_event=attributes.flag("triggeredByEvent", default=False) if kind in v.CONTAINERS else False,
         parallel_multiple=attributes.flag("parallelMultiple", default=False) if catches else False,
         instantiate=(
-            attributes.flag("instantiate", default=False) if is_gateway or kind is ElementKind.RECEIVE_TASK else False
+            attributes.flag("instantiate", default=False)
+            if is_event_gateway or kind is ElementKind.RECEIVE_TASK
+            else False
         ),
-        for_compensation=attributes.flag("isForCompensation", default=False) and not _starts_with_compensation(parts)
+        for_compensation=attributes.flag("isForCompensation", default=False) and not _starts_with_compensation(children)
         if kind in v.ACTIVITIES
         else False,
         start_quantity=attributes.whole_number("startQuantity", default=1) if kind in v.ACTIVITIES else 1,
         completion_quantity=attributes.whole_number("completionQuantity", default=1) if kind in v.ACTIVITIES else 1,
         event_gateway_type=attributes.choice("eventGatewayType", "Exclusive", "Parallel")
-        if is_gateway
+        if is_event_gateway
         else "Exclusive",
-        activation=parts.activation,
-        ad_hoc=_read_ad_hoc(attributes, parts) if kind is ElementKind.AD_HOC_SUB_PROCESS else None,
-        multi_instance=parts.multi_instance,
-        standard_loop=parts.standard_loop,
+        activation=children.activation,
+        ad_hoc=_read_ad_hoc(attributes, children) if kind is ElementKind.AD_HOC_SUB_PROCESS else None,
+        multi_instance=children.multi_instance,
+        standard_loop=children.standard_loop,
         inputs=tuple(settings.inputs),
         outputs=tuple(settings.outputs),
         brings_all=settings.brings_all,
@@ -140,54 +149,55 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         script=settings.script,
         decision=settings.decision,
         call=_read_call(attributes, settings, context) if kind is ElementKind.CALL_ACTIVITY else None,
-        message=_find_task_message(reference, xml, parts, roots, context),
+        message=_find_task_message(reference, xml, children, roots, context),
         properties=settings.properties,
         line=xml.sourceline,
     )
     is_foreign = any(namespace(name) not in ("", v.SAANPHAEN) for name in attributes)
     attributes.close()
-    return ParsedNode(element, parts.incoming, parts.outgoing, parts.inside, operation, is_foreign)
+    return ParsedNode(element, children.incoming, children.outgoing, children.inside, operation, is_foreign)
 
 
 def _read_parts(
     xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, context: ParseContext
 ) -> _NodeChildren:
-    parts = _NodeChildren(kind)
+    children = _NodeChildren(kind)
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag == v.INCOMING:
-            parts.incoming.append(context.text_in(child, element_id))
+            children.incoming.append(context.text_in(child, element_id))
         elif tag == v.OUTGOING:
-            parts.outgoing.append(context.text_in(child, element_id))
+            children.outgoing.append(context.text_in(child, element_id))
         elif tag == v.DOCUMENTATION:
-            parts.documentation.append(context.documentation_text(child, element_id))
+            children.documentation.append(context.documentation_text(child, element_id))
         elif tag == v.EXTENSION_ELEMENTS:
-            read_extensions(child, parts.settings, kind, element_id, context)
-        elif (kind in v.EVENTS and _read_event_part(child, parts, element_id, roots, context)) or (
-            kind in v.ACTIVITIES and _read_repetition(child, parts, element_id, roots, context)
+            read_extensions(child, children.settings, kind, element_id, context)
+        elif (kind in v.EVENTS and _read_event_part(child, children, element_id, roots, context)) or (
+            kind in v.ACTIVITIES and _read_repetition(child, children, element_id, roots, context)
         ):
             continue
         elif kind in v.CONTAINERS and tag in v.SCOPE_CONTENT_TAGS:
-            parts.inside.append(child)
-        elif not _read_condition_or_data(child, parts, element_id, roots, context):
+            children.inside.append(child)
+        elif not _read_condition_or_data(child, children, element_id, roots, context):
             context.record_unread(child, element_id)
-    return parts
+    return children
 
 
 def _read_condition_or_data(
-    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+    xml: etree._Element, children: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
     """Read a condition of the element itself, or its data."""
-    name = _CONDITIONS.get((parts.kind, str(xml.tag)))
+    name = _CONDITIONS.get((children.kind, str(xml.tag)))
     if name is not None:
-        setattr(parts, name, read_formal_expression(xml, context, element_id, is_condition=True))
+        setattr(children, name, read_formal_expression(xml, context, element_id, is_condition=True))
         return True
-    return parts.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, context)
+    return children.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, context)
 
 
 def _read_event_part(
-    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+    xml: etree._Element, children: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
+    """Read an event definition or a reference to one. Return False for any other child."""
     if xml.tag == v.EVENT_DEFINITION_REF:
         event_id = v.reference(context.text_in(xml, element_id))
         if not event_id:
@@ -195,80 +205,81 @@ def _read_event_part(
             return True
         event = find_event(("eventDefinitionRef", event_id), xml, roots, context, element_id)
         if event is not None:
-            parts.events.append(event)
+            children.events.append(event)
         return True
     kind = v.EVENT_DEFINITIONS.get(str(xml.tag))
     if kind is None:
         return False
-    parts.events.append(read_event(xml, kind, roots, context, element_id))
+    children.events.append(read_event(xml, kind, roots, context, element_id))
     return True
 
 
 def _read_repetition(
-    xml: etree._Element, parts: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
+    xml: etree._Element, children: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
+    """Read a standard loop or multi-instance settings. Return False for any other child."""
     if xml.tag not in (v.STANDARD_LOOP, v.MULTI_INSTANCE):
         return False
-    if parts.multi_instance is not None or parts.standard_loop is not None:
+    if children.multi_instance is not None or children.standard_loop is not None:
         context.report(rules.DOUBLED_SETTING, xml, element_id, setting=v.local(str(xml.tag)))
     if xml.tag == v.STANDARD_LOOP:
-        parts.standard_loop = read_loop(xml, element_id, context)
+        children.standard_loop = read_loop(xml, element_id, context)
     else:
-        parts.multi_instance = read_multi_instance(xml, element_id, roots, context)
+        children.multi_instance = read_multi_instance(xml, element_id, roots, context)
     return True
 
 
 def _find_task_message(
-    reference: str | None, xml: etree._Element, parts: _NodeChildren, roots: Roots, context: ParseContext
+    reference: str | None, xml: etree._Element, children: _NodeChildren, roots: Roots, context: ParseContext
 ) -> Message | None:
     """Return the message of a send or receive task. A task with a worker ignores its message flow."""
-    if parts.kind not in _WITH_MESSAGE or (reference is None and parts.settings.has_work):
+    if children.kind not in _WITH_MESSAGE or (reference is None and children.settings.has_work):
         return None
     return find_message(reference, xml, roots, context, xml.get("id"))
 
 
-def _resolve_events(parts: _NodeChildren, fallback_code: str) -> Iterator[EventDefinition]:
+def _resolve_events(children: _NodeChildren, fallback_code: str) -> Iterator[EventDefinition]:
     """Yield the event definitions. A message inferred from a flow is dropped if the event has a worker.
 
     A throw event that names no error or escalation gets `fallback_code`, so only catch-all events catch it.
     """
-    for event in parts.events:
+    for event in children.events:
         from_message_flow = event.message is not None and event.reference is None
-        if from_message_flow and parts.settings.has_work:
+        if from_message_flow and children.settings.has_work:
             yield replace(event, message=None)
-        elif parts.kind in _THROWING and event.kind in _CODED and event.code is None and event.reference is None:
+        elif children.kind in _THROWING and event.kind in _CODED and event.code is None and event.reference is None:
             yield replace(event, code=Expression(fallback_code, is_feel=False) if fallback_code else None)
         else:
             yield event
 
 
-def _interrupts(attributes: Attributes, name: str, parts: _NodeChildren, context: ParseContext) -> bool:
+def _interrupts(attributes: Attributes, name: str, children: _NodeChildren, context: ParseContext) -> bool:
     """Return whether an event interrupts. Error and cancel events always do, however they are drawn."""
     interrupts = attributes.flag(name, default=True)
     if (
         interrupts
-        or not parts.events
-        or any(event.kind not in (EventKind.ERROR, EventKind.CANCEL) for event in parts.events)
+        or not children.events
+        or any(event.kind not in (EventKind.ERROR, EventKind.CANCEL) for event in children.events)
     ):
         return interrupts
     context.report(rules.ERROR_NON_INTERRUPTING, attributes.xml, attributes.element_id)
     return True
 
 
-def _starts_with_compensation(parts: _NodeChildren) -> bool:
+def _starts_with_compensation(children: _NodeChildren) -> bool:
     """Return whether a sub-process has a compensation start event, making `isForCompensation` redundant."""
-    starts = (child for child in parts.inside if child.tag == v.START_EVENT)
+    starts = (child for child in children.inside if child.tag == v.START_EVENT)
     return any(start.find(v.COMPENSATION) is not None for start in starts)
 
 
-def _read_ad_hoc(attributes: Attributes, parts: _NodeChildren) -> AdHoc:
+def _read_ad_hoc(attributes: Attributes, children: _NodeChildren) -> AdHoc:
     return AdHoc(
         sequential=attributes.choice("ordering", "Parallel", "Sequential") == "Sequential",
-        completion_condition=parts.completion,
+        completion_condition=children.completion,
         cancel_remaining=attributes.flag("cancelRemainingInstances", default=True),
-        active_elements=parts.settings.active_elements,
-        output_collection=parts.settings.output_collection,
-        output_element=parts.settings.output_element,
+        active_elements=children.settings.active_elements,
+        output_collection=children.settings.output_collection,
+        output_element=children.settings.output_element,
     )
 
 

@@ -1,4 +1,8 @@
-"""Collects unread XML and problems while a file is parsed, and reads typed attributes."""
+"""Collects unread XML and problems while a BPMN file is parsed, and reads typed attributes.
+
+"Unread" XML is an element or attribute that the model cannot represent; validation rejects it unless it is harmless. A
+dialect is one engine's set of XML extensions. This engine's own settings are the `zeebe:` extensions of Camunda 8.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,7 @@ class ParseContext:
         self.process = ""  # id of the process that is being read
         self.feel_everywhere = False  # the file declares FEEL as its expression language
         self.items_are_names = False  # the dialect's loops name variables instead of data items
-        self.uses_camunda_8_rules = False  # the file uses only that dialect, which is stricter
+        self.uses_camunda_8_rules = False  # the file is written for Camunda 8, which is stricter
         self.declares_camunda_8 = False  # the file names Camunda 8 as its platform
         self.has_own_settings = False  # the file has zeebe: settings, possibly beside foreign ones
         self._ids: frozenset[str | None] | None = None
@@ -63,7 +67,7 @@ class ParseContext:
     def descriptive_part(self, *, only: bool = True) -> Iterator[None]:
         """Downgrade the problems recorded in this block, because they concern a part that is not executed.
 
-        If `only` is false, the part is more than a description, and its problems stay unchanged.
+        If `is_descriptive` is false, the part is more than a description, and its problems stay unchanged.
         """
         first = len(self.problems)
         yield
@@ -112,6 +116,7 @@ class Attributes:
     def __init__(self, xml: etree._Element, context: ParseContext, element_id: str | None = None) -> None:
         self.xml = xml
         self._context = context
+        # The attributes that have not been taken yet.
         self._left = dict(xml.attrib.items())
         self.element_id = element_id
 

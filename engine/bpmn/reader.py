@@ -1,7 +1,9 @@
 """Reads a BPMN file into `Definitions`.
 
-The reader makes one pass over the nodes and one over the flows, without recursion. It records everything that it cannot
-represent.
+The reader first translates the settings of other engines. It then makes one pass over the nodes and one over the flows,
+without recursion. Whatever it cannot represent is recorded as "unread", for validation to judge; `Attributes.close`
+does that for the attributes that were not taken. `Roots` holds the file's top-level declarations, such as messages and
+signals.
 """
 
 from __future__ import annotations
@@ -82,6 +84,7 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     has_executable_process = not all(map(_is_non_executable, processes_xml))
     processes = []
     for xml in processes_xml:
+        # Errors in a process that is only a drawing are downgraded if the file also has an executable process.
         with context.descriptive_part(only=has_executable_process and _is_non_executable(xml)):
             processes.append(_read_process(xml, roots, associations, correlation, context))
     processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
@@ -115,6 +118,7 @@ def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
                 duplicates[xml_id] = xml
     note_id_counts = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if duplicates else Counter()
     for xml_id, xml in duplicates.items():
+        # A duplicate ID is only a warning if nothing but annotations uses it.
         with context.descriptive_part(only=note_id_counts[xml_id] == id_counts[xml_id]):
             context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=id_counts[xml_id])
 
@@ -145,29 +149,29 @@ def _read_process(
     attributes.close()
 
     documentation: list[str] = []
-    inside: list[etree._Element] = []
+    content_xml: list[etree._Element] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.DOCUMENTATION:
             documentation.append(context.documentation_text(child, process_id))
         elif child.tag == v.EXTENSION_ELEMENTS:
             read_extensions(child, settings, None, process_id, context)
         elif child.tag in v.SCOPE_CONTENT_TAGS:
-            inside.append(child)
+            content_xml.append(child)
         elif child.tag != SUBSCRIPTION and not read_data(child, process_id, roots.data, context):
             context.record_unread(child, child.get("id") or process_id)
 
-    nodes, flows, lanes, children = _read_contents(process_id, inside, roots, context)
+    nodes, flows, lanes, children = _read_contents(process_id, content_xml, roots, context)
     flows.connect(nodes)
     ignore_conditions(nodes, flows, context)
     assume_names(nodes, xml.getroottree().getroot(), context)
     assume_conditions(nodes, flows, context)
-    objects = objects_of(children, roots.data)
+    data_objects = objects_of(children, roots.data)
     elements = {
         element.id: apply_data(element, roots.data, context)
         for element in _connect_elements(nodes, flows, lanes, associations, context, xml=xml).values()
     }
-    for element_id in elements.keys() & objects.keys():
-        elements[element_id] = replace(elements[element_id], data_objects=objects[element_id])
+    for element_id in elements.keys() & data_objects.keys():
+        elements[element_id] = replace(elements[element_id], data_objects=data_objects[element_id])
     context.process = ""
     return Process(
         id=process_id,
@@ -179,21 +183,24 @@ def _read_process(
         children=children,
         documentation="\n".join(documentation) or None,
         data=tuple(roots.data.written.get(process_id, ())),
-        data_objects=objects.get(process_id, {}),
+        data_objects=data_objects.get(process_id, {}),
         properties=settings.properties,
         line=xml.sourceline,
     )
 
 
 def _read_contents(
-    process_id: str, inside: list[etree._Element], roots: Roots, context: ParseContext
+    process_id: str, content_xml: list[etree._Element], roots: Roots, context: ParseContext
 ) -> tuple[dict[str, ParsedNode], FlowReader, list[etree._Element], dict[str, tuple[str, ...]]]:
-    """Read the contents of a process in document order, with an explicit stack so that any depth is safe."""
+    """Read the contents of a process in document order, with an explicit stack so that any depth is safe.
+
+    The result holds the nodes by ID, the queued flows, the lane sets, and the child IDs of each scope.
+    """
     nodes: dict[str, ParsedNode] = {}
     flows = FlowReader(context)
     lanes: list[etree._Element] = []
     children: dict[str, list[str]] = {process_id: []}
-    waiting = [(xml, process_id) for xml in reversed(inside)]
+    waiting = [(xml, process_id) for xml in reversed(content_xml)]
     while waiting:
         xml, scope = waiting.pop()
         kind = v.NODE_KINDS.get(str(xml.tag))
@@ -225,12 +232,12 @@ def _connect_elements(
     xml: etree._Element,
 ) -> dict[str, Element]:
     """Return the elements with their flows, boundary events, compensation handlers and lanes filled in."""
-    lane_of = read_lanes(lanes, nodes, context)
-    boundary: dict[str, list[str]] = {}
+    lane_by_element = read_lanes(lanes, nodes, context)
+    boundary_ids_by_host: dict[str, list[str]] = {}
     for node in nodes.values():
         host = node.element.attached_to
         if host is not None and host in nodes:
-            boundary.setdefault(host, []).append(node.element.id)
+            boundary_ids_by_host.setdefault(host, []).append(node.element.id)
     elements: dict[str, Element] = {}
     for element_id, node in nodes.items():
         element = node.element
@@ -241,10 +248,10 @@ def _connect_elements(
             outgoing=tuple(flows.outgoing.get(element_id, ())),
             default_flow=_check_reference(element, "default", element.default_flow, flows.read, context),
             attached_to=_check_reference(element, "attachedToRef", element.attached_to, nodes, context),
-            boundary=tuple(boundary.get(element_id, ())),
+            boundary=tuple(boundary_ids_by_host.get(element_id, ())),
             handlers=_compensation_handlers(element, associations, nodes),
             broken_association=any(other not in context.ids_in_file(xml) for other in associations.get(element_id, ())),
-            lane=lane_of.get(element_id),
+            lane=lane_by_element.get(element_id),
         )
     return elements
 

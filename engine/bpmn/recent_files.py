@@ -1,4 +1,7 @@
-"""Caches the last few parsed BPMN files. A proposal reads its diagram and the active one many times."""
+"""Caches the last few parsed BPMN files.
+
+Checking a proposal (a changed process that awaits approval) reads its diagram and the active one many times.
+"""
 
 from __future__ import annotations
 

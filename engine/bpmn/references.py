@@ -47,6 +47,7 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
                 or (prefix and xml.nsmap.get(prefix, target_namespace) != target_namespace)
             ):
                 continue
+            # This is only a warning, unless an element relies on this message flow to name its message.
             with context.descriptive_part(only=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(ends_of(xml))):
                 context.report_dangling(xml, xml.get("id"), attribute, referenced_id)
     for xml in loop_refs:

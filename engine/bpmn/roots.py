@@ -1,4 +1,9 @@
-"""Reads root-level messages, signals, errors and escalations, and the events that refer to them."""
+"""Reads root-level messages, signals, errors and escalations, and the events that refer to them.
+
+It also reads the expressions of conditions and timers, and translates them to FEEL where possible. XML that is not
+interpreted is recorded as "unread", for validation to report; `Attributes.close` does that for the attributes that were
+not taken.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +30,10 @@ _UNTIL = v.saanphaen("until")  # when a cycle ends
 
 @dataclass(slots=True)
 class Roots:
-    """The referable definitions of one file, by id."""
+    """The top-level declarations of one file, by ID.
+
+    A signal is stored as its name, and an error or escalation as its code.
+    """
 
     messages: dict[str, Message] = field(default_factory=dict)
     signals: dict[str, Expression | None] = field(default_factory=dict)
@@ -124,8 +132,8 @@ def _read_event_with_reference(
     if reference is not None and reference not in table:
         context.report_dangling(xml, attributes.element_id, attribute, reference)
     name_or_code = None if reference is None else table.get(reference)
-    by_id = name_or_code is None and reference in table and not context.uses_camunda_8_rules
-    if by_id and reference is not None:
+    uses_id_as_code = name_or_code is None and reference in table and not context.uses_camunda_8_rules
+    if uses_id_as_code and reference is not None:
         name_or_code = Expression(reference, is_feel=False)
     if kind is EventKind.SIGNAL:
         return EventDefinition(kind, name=name_or_code, reference=reference)
@@ -134,7 +142,7 @@ def _read_event_with_reference(
         kind,
         code=name_or_code,
         reference=reference,
-        any_code=by_id,
+        any_code=uses_id_as_code,
         code_variable=code_variable,
         message_variable=message_variable,
     )
@@ -202,7 +210,11 @@ def read_formal_expression(
     is_data: bool = False,
     ignored_attribute: str = "id",
 ) -> Expression:
-    """Read an expression written as text; a condition may be a bare true or false, or name FEEL as its language.
+    """Read the text of an element as an expression.
+
+    With `is_condition`, the text is meant to be computed: it may be a bare true or false, or name FEEL as its language.
+    With `is_data`, several plain words still count as a literal. A translated expression keeps its original text in
+    `written`.
 
     Outside Camunda 8 files, a condition or computed time without `=` or `${…}` is also translated, and a warning shows
     the result. `ignored_attribute` names an attribute that the caller reads itself.
@@ -224,8 +236,8 @@ def read_formal_expression(
         return Expression(text, is_feel=False, language=language)
     if parsed.is_feel or not is_condition:
         return parsed
-    declared = "feel" in language.lower() if language is not None else context.feel_everywhere
-    if parsed.text in ("true", "false") or (declared and parsed.text):
+    is_declared_as_feel = "feel" in language.lower() if language is not None else context.feel_everywhere
+    if parsed.text in ("true", "false") or (is_declared_as_feel and parsed.text):
         return Expression(parsed.text, is_feel=True)
     if (
         language is not None
@@ -263,9 +275,9 @@ def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> N
             if setting.tag != zeebe("subscription"):
                 context.record_unread(setting, message_id)
                 continue
-            inner = Attributes(setting, context, message_id)
-            key = inner.expression("correlationKey")
-            inner.close()
+            subscription = Attributes(setting, context, message_id)
+            key = subscription.expression("correlationKey")
+            subscription.close()
             context.text_in(setting, message_id)
     if message_id is not None:
         by_name = key is None and not context.uses_camunda_8_rules
@@ -275,6 +287,7 @@ def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> N
 def _read_coded(
     xml: etree._Element, attribute: str, table: dict[str, Expression | None], context: ParseContext
 ) -> None:
+    """Read a signal, error or escalation, and store its name or code (`attribute`) in `table` under its ID."""
     attributes = Attributes(xml, context)
     root_id = attributes.element_id = attributes.name("id")
     code = attributes.expression(attribute)

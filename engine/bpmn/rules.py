@@ -1,4 +1,8 @@
-"""The rules for problems that the reader itself detects: unreadable files and inconsistent files."""
+"""The rules for problems that the BPMN reader itself detects: unreadable files and inconsistent files.
+
+A `Rule` has a code, a message template, advice on how to fix the problem, and a severity, which is an error by default.
+`clause` is the relevant section of the BPMN 2.0.2 standard.
+"""
 
 from __future__ import annotations
 
@@ -204,7 +208,7 @@ ASSUMED_EXECUTABLE = Rule(
 
 
 def downgrade_if_formal(problem: Problem) -> Problem:
-    """Downgrade a formal error to a warning, for a part of the file that is not executed."""
+    """Turn a problem into a warning if its rule allows that in a part of the file that is not executed."""
     return replace(problem, severity=Severity.WARNING) if problem.rule in _FORMAL_ERROR_CODES else problem
 
 

@@ -1,4 +1,8 @@
-"""Reads the `zeebe:` and `saanphaen:` extension elements into settings."""
+"""Reads the `zeebe:` (Camunda 8) and `saanphaen:` extension elements into settings.
+
+XML that is not interpreted is recorded as "unread", for validation to report. `Attributes.close` does that for the
+attributes that were not taken.
+"""
 
 from __future__ import annotations
 
@@ -40,11 +44,14 @@ _NULL = Expression("null", is_feel=True)  # the value of an input without a sour
 class Settings:
     """The settings collected from the extension elements of one node."""
 
+    # The attributes of the user task and of its form, by their XML names.
     user_task: dict[str, Expression | None] = field(default_factory=dict)
     form: dict[str, str | None] = field(default_factory=dict)
     inputs: list[Mapping_] = field(default_factory=list)
     outputs: list[Mapping_] = field(default_factory=list)
+    # Whether all results become variables even if there are output mappings.
     brings_all: bool = False
+    # The task type, which selects the handler or external worker.
     work_type: Expression | None = None
     retries: Expression | None = None
     headers: dict[str, str] = field(default_factory=dict)
@@ -53,6 +60,7 @@ class Settings:
     script: ScriptSettings | None = None
     decision: DecisionSettings | None = None
     version_tag: str | None = None
+    # This and the next two fields apply to ad-hoc sub-processes.
     active_elements: Expression | None = None
     output_collection: str | None = None
     output_element: Expression | None = None

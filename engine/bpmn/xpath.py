@@ -33,6 +33,7 @@ def xpath_to_feel(text: str) -> str | None:
         match = _TOKEN.match(text, position)
         if match is None:
             return None
+        # The two groups hold the name of the data item in single and in double quotes.
         name = match["data"] or match["datum"]
         reads_data = reads_data or name is not None
         literal = match["text"]

@@ -1,6 +1,7 @@
 """Validates files before deployment against a whitelist of what the engine executes exactly.
 
-Anything else is rejected with the element, the rule and a remedy.
+Anything else is rejected with the element, the rule and a remedy. In the exported names, the "gate" is this validation,
+and `Known` describes what exists outside the files, such as deployed processes.
 """
 
 from __future__ import annotations

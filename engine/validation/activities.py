@@ -1,4 +1,8 @@
-"""Checks that tasks, call activities and loops have the settings that they need."""
+"""Checks that tasks, call activities and loops have the settings that they need.
+
+An element's `work` is its task definition, which selects the handler or external worker that performs it. A binding
+says which version of a process or decision is called.
+"""
 
 from __future__ import annotations
 

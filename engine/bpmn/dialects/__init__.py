@@ -1,5 +1,8 @@
 """Translates the settings of other engines into this engine's equivalents before a file is read.
 
+A dialect is the set of XML extensions that one engine uses. This engine's own settings use the Zeebe (Camunda 8)
+namespace.
+
 Only the tree in memory changes; the file is stored and served unchanged. A setting that no dialect translates stays in
 the tree. The reader records it as unread, and validation rejects it by name.
 """

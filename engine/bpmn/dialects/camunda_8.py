@@ -1,4 +1,8 @@
-"""Translates the Camunda 8 settings that the reader does not know, and drops those without effect."""
+"""Translates the Camunda 8 settings that the BPMN reader does not know, and drops those without effect.
+
+The XML tree is edited in place before it is read. `ForeignSettings.take` returns an attribute and removes it. The
+bundle is the set of files that is deployed with the diagram.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ def _drop_without_effect(setting: etree._Element, foreign: ForeignSettings) -> N
 
 
 def _translate_form(setting: etree._Element, foreign: ForeignSettings) -> None:
-    """Refer to an embedded form by its ID in the bundle. Drop a start form, which the host shows."""
+    """Refer to an embedded form by its ID in the bundle. Drop a start form, which the application shows."""
     if foreign.xml.tag == _START:
         _drop_without_effect(setting, foreign)
         return

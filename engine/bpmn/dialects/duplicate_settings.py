@@ -1,6 +1,7 @@
 """Handles elements that have the same setting for two engines.
 
-This engine's setting takes precedence, and any difference is reported.
+This engine's ("native") settings are those in the Zeebe namespace. They take precedence: the other engine's ("foreign")
+setting is removed from the XML tree, and any difference is reported.
 """
 
 from __future__ import annotations
@@ -46,6 +47,7 @@ _MATCHING_ATTRIBUTES: Final = {
 """Foreign attributes that match exactly one attribute of the setting, and are compared only with that one."""
 _PROPAGATE_ALL_ATTRIBUTES: Final = {"in": "propagateAllParentVariables", "out": "propagateAllChildVariables"}
 
+# These values select a mode and name nothing, so they are not compared.
 _IGNORED_VALUES: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
 _EVENT_DEFINITION_TAGS: Final = frozenset({bpmn("messageEventDefinition"), bpmn("signalEventDefinition")})
 _CALLED: Final = "calledElement"
@@ -137,6 +139,7 @@ def _native_texts(setting: etree._Element, foreign_name: str) -> list[str]:
     propagates_all = (
         foreign_name in _PROPAGATE_ALL_ATTRIBUTES and setting.get(_PROPAGATE_ALL_ATTRIBUTES[foreign_name]) != "false"
     )
+    # Other engines express the propagation of every variable as `variables="all"`.
     return [*filter(None, _texts(setting)), *(["all"] if propagates_all else [])]
 
 

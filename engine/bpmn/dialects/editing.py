@@ -1,4 +1,8 @@
-"""Helpers that rewrite another tool's settings as the extension elements that the reader knows."""
+"""Helpers that rewrite another tool's settings as the extension elements that the BPMN reader knows.
+
+The reader knows the settings of the Zeebe (Camunda 8) namespace and expressions in FEEL, which start with `=`. Java
+engines write their expressions in JUEL, as `${…}`.
+"""
 
 from __future__ import annotations
 
@@ -212,6 +216,7 @@ def parts_of_role(role: etree._Element) -> list[etree._Element]:
 def only_expression(role: etree._Element) -> str:
     """Return the text of a resource role's assignment expression, or "" if the role contains anything else."""
     parts = parts_of_role(role)
+    # the wrapper and its expression
     if [local(str(part.tag)) for part in parts[:1]] != ["resourceAssignmentExpression"] or len(parts) != 2:  # noqa: PLR2004
         return ""
     if not is_formal(parts[1]):

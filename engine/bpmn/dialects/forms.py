@@ -1,7 +1,8 @@
 """Converts forms embedded in a diagram to forms of the bundle, in the JSON schema of form-js.
 
-The conversion follows the generated task forms in the Camunda 7 reference and the form properties in the Activiti and
-Flowable user guides. Camunda 8 already uses the form-js schema.
+The bundle is the set of files that is deployed with the diagram. The conversion follows the generated task forms in the
+Camunda 7 reference and the form properties in the Activiti and Flowable user guides. Camunda 8 already uses the form-js
+schema.
 """
 
 from __future__ import annotations
@@ -33,6 +34,7 @@ _SUPPORTED_ATTRIBUTES: Final = frozenset(
 _SUPPORTED_CHILDREN: Final = frozenset({"value", "validation", "constraint", "properties", "property"})
 
 
+# Raised when a field has no equivalent in form-js.
 class NotAForm(ValueError):
     """Expected fields that a form of the bundle has, too."""
 
@@ -73,12 +75,12 @@ def _build_component(field: etree._Element) -> dict[str, Any]:
     Raises:
         NotAForm: The field has an unsupported type, constraint or source.
     """
-    kind = _TYPES.get(field.get("type") or "string")
+    base_component = _TYPES.get(field.get("type") or "string")
     attribute_names = {local(str(name)) for name in field.attrib}
     child_tags = {local(str(part.tag)) for part in field.iterdescendants("*")}
     child_attribute_names = {local(str(name)) for part in field.iterdescendants("*") for name in part.attrib}
     if (
-        kind is None
+        base_component is None
         or not field.get("id")
         or attribute_names - _SUPPORTED_ATTRIBUTES
         or child_tags - _SUPPORTED_CHILDREN
@@ -88,10 +90,10 @@ def _build_component(field: etree._Element) -> dict[str, Any]:
     if field.get("readable") == "false":
         raise NotAForm
     label = str(field.get("label") or field.get("name") or field.get("id"))
-    component: dict[str, Any] = {**kind, "key": str(field.get("variable") or field.get("id")), "label": label}
-    if kind["type"] == "datetime":
+    component: dict[str, Any] = {**base_component, "key": str(field.get("variable") or field.get("id")), "label": label}
+    if base_component["type"] == "datetime":
         component["dateLabel"] = label
-    if kind["type"] == "select":
+    if base_component["type"] == "select":
         component["values"] = [
             {"value": str(value.get("id")), "label": str(value.get("name") or value.get("id"))}
             for value in field.iterchildren("*")

@@ -1,4 +1,8 @@
-"""Translates the decision calls of the Java engines."""
+"""Translates the DMN decision calls of the Java engines (Camunda 7, Activiti and Flowable).
+
+`foreign.peek` reads an attribute, `take` also removes it, and `put` writes this engine's equivalent. Validation reports
+the attributes that remain. A binding says which version of the decision is called.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +13,7 @@ from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, saanphaen
 
 BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})
+# The values of `mapDecisionResult`. The first is the default.
 _SHAPES: Final = ("resultList", "singleResult", "collectEntries", "singleEntry")
 _KEYS: Final = ("decisionTableReferenceKey", "decisionServiceReferenceKey")
 
@@ -41,6 +46,7 @@ def take_decision_task(foreign: ForeignSettings) -> None:
     fields = {str(field.get("name")): field for field in foreign.children("field") if holds_only(field, "string")}
     field_values = {name: field.get("stringValue") or text_of(field) for name, field in fields.items()}
     keys = [field_values.pop(name) for name in _KEYS if field_values.get(name)]
+    # Translate only a task that names one decision and has all its other options switched off.
     if (
         len(keys) != 1
         or len(fields) < len(foreign.children("field"))

@@ -1,4 +1,8 @@
-"""Translates the events of the Java engines: computed names, undeclared codes and result variables."""
+"""Translates the events of the Java engines: computed names, undeclared codes and result variables.
+
+The Java engines are Camunda 7, Activiti, Flowable and Operaton. `foreign` holds their settings on one XML element. Its
+`peek` reads an attribute, and `take` also removes it. Validation reports the settings that remain.
+"""
 
 from __future__ import annotations
 
@@ -9,11 +13,12 @@ from engine.bpmn.dialects.filters import is_redundant_filter
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
 
+# For each attribute of this engine, the names that the Java engines use for it.
 _CATCH_VARIABLE_ATTRIBUTES: Final = {
     "codeVariable": ("errorCodeVariable", "escalationCodeVariable", "errorVariableName"),
     "messageVariable": ("errorMessageVariable",),
 }
-# readable by a Flowable event
+# This engine's attribute for each error field that a Flowable event can read.
 _ERROR_FIELDS: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}
 
 
@@ -76,12 +81,12 @@ def take_parts_of_error(foreign: ForeignSettings) -> None:
         return
     for child in foreign.children("in"):
         attributes = dict(child.attrib.items())
-        part = _ERROR_FIELDS.get(str(attributes.get("source")))
+        native_attribute = _ERROR_FIELDS.get(str(attributes.get("source")))
         variable = str(attributes.get("target") or "")
-        if part is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
+        if native_attribute is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
             continue
-        if definition.get(saanphaen(part)) in (None, variable):
-            definition.set(saanphaen(part), variable)
+        if definition.get(saanphaen(native_attribute)) in (None, variable):
+            definition.set(saanphaen(native_attribute), variable)
             drop(child)
 
 

@@ -1,5 +1,9 @@
 """Translates Camunda 7, Activiti, Flowable and Operaton, which share attributes but not namespaces.
 
+The XML tree is edited in place before the BPMN reader parses it. `foreign` holds the settings that one XML element has
+for the other engine. Its `peek` reads an attribute, `take` also removes it, and `put` writes the equivalent setting of
+this engine.
+
 A setting with an equivalent is rewritten for the reader. A setting that has no effect in this engine, where every step
 is a transaction, is removed. Validation rejects whatever remains. The translation follows the extension attributes and
 elements in the Camunda 7 reference and in the Flowable and Activiti user guides.
@@ -88,6 +92,7 @@ _INITIATOR_PLACEHOLDER: Final = "$INITIATOR"  # what the modeler of Flowable wri
 _INITIATOR: Final = saanphaen("initiator")
 _FORM_FILE: Final = re.compile(r"camunda-forms:(?:deployment|bpmn|app):(?:.*/)?([^/:]+?)(?:\.form)?")
 _PLAIN_KEY: Final = re.compile(r"[\w-]+")
+# An ISO 8601 repeating interval such as R3/PT5M. The group is the number of repetitions.
 _RETRIES: Final = re.compile(r"R(\d{1,4})/\S+")
 _EXTERNAL_TASK_TYPES: Final = frozenset({"external", "external-worker"})
 
@@ -230,15 +235,15 @@ def _translate_call_activity(foreign: ForeignSettings) -> None:
     key = foreign.take("businessKey")
     if key:
         foreign.map_input(as_source(key), "business_key")
-    everything_in = foreign.is_set("inheritVariables")
-    everything_out = False
+    passes_all_variables = foreign.is_set("inheritVariables")
+    returns_all_variables = False
     for child in foreign.children():
         direction = local(str(child.tag))
         if direction not in ("in", "out") or not holds_only(child):
             continue
         if child.get("variables") == "all" and set(map(str, child.attrib)) == {"variables"}:
-            everything_in |= direction == "in"
-            everything_out |= direction == "out"
+            passes_all_variables |= direction == "in"
+            returns_all_variables |= direction == "out"
         elif not _translate_variable_mapping(child, direction, foreign):
             continue
         drop(child)
@@ -247,8 +252,8 @@ def _translate_call_activity(foreign: ForeignSettings) -> None:
         "calledElement",
         processId=as_source(called),
         **_take_called_version(foreign),
-        propagateAllParentVariables=str(everything_in).lower(),
-        propagateAllChildVariables=str(everything_out).lower(),
+        propagateAllParentVariables=str(passes_all_variables).lower(),
+        propagateAllChildVariables=str(returns_all_variables).lower(),
     )
 
 
@@ -368,6 +373,7 @@ def _drop_ignored_extensions(foreign: ForeignSettings) -> None:
 
 
 def _take_extensions(foreign: ForeignSettings) -> None:
+    """Translate the extension elements that any BPMN element can have: parameters, properties and retries."""
     take_parameters(foreign)
     _drop_ignored_extensions(foreign)
     for child in foreign.children("properties"):

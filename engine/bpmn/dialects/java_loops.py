@@ -1,4 +1,9 @@
-"""Translates the multi-instance settings of the Java engines, which name collections by variable."""
+"""Translates the multi-instance settings of the Java engines, which name collections by variable.
+
+The Java engines are Camunda 7, Activiti, Flowable and Operaton. `foreign` holds the settings that one XML element has
+for the other engine. Its `peek` reads an attribute, `take` also removes it, and `put` writes the equivalent setting of
+this engine. Validation reports the settings that remain.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +31,7 @@ def take_loop(foreign: ForeignSettings, activity: ForeignSettings) -> None:
         foreign.put("loopCharacteristics", inputCollection=source, inputElement=foreign.take("elementVariable"))
     index = foreign.take("elementIndexVariable")
     if index:
+        # `loopCounter` starts at 1, but the index starts at 0.
         activity.map_input("=loopCounter - 1", index)
     for aggregation in foreign.children("variableAggregation"):
         _take_results(aggregation, foreign)

@@ -1,5 +1,8 @@
 """Translates jBPM and related tools, which put assignees in data inputs and work items on plain tasks.
 
+`foreign` holds the settings that one XML element has for the other engine. Its `peek` reads an attribute, `take` also
+removes it, and `put` writes the equivalent setting of this engine.
+
 The translation follows the BPMN 2.0 chapter of the jBPM documentation. Scripts, rule flow groups and conditions in
 Java, MVEL or DRL have no equivalent and remain for validation to report.
 """
@@ -25,7 +28,9 @@ WITHOUT_EFFECT: Final = frozenset(
     | {"dockerinfo", "bendpoints", "width", "height"}
     | {"scriptFormat"}  # for entry and exit scripts, which name their own format
 )
+# These attributes have no effect when they have the listed value.
 _NEUTRAL_VALUES: Final = {"adHoc": "false", "waitForCompletion": "true", "independent": "false", "priority": "1"}
+# The data inputs of a user task that become properties, which the engine only stores.
 _PROPERTY_INPUTS: Final = frozenset(
     {"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"}
 )
@@ -58,6 +63,7 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
 
 
 def _take_extensions(foreign: ForeignSettings) -> None:
+    """Remove empty scripts, imports, globals and known metadata. An SLA due date remains for validation."""
     for child in foreign.children():
         name = local(str(child.tag))
         if name in _SCRIPTS and holds_only(child, "script") and not text_of(child):
@@ -151,7 +157,7 @@ def _translate_user_task(foreign: ForeignSettings) -> None:
 
 
 def _read_constant_inputs(xml: etree._Element, inputs: dict[str, str]) -> Iterator[tuple[str, tuple[str, list[str]]]]:
-    """Yield the data inputs that are given a fixed text, by name."""
+    """Yield `(name, (text, [input ID]))` for each data input that is assigned a fixed text."""
     for association in xml.iterchildren(bpmn("dataInputAssociation")):
         target = association.find(bpmn("targetRef"))
         value = association.find(f"{bpmn('assignment')}/{bpmn('from')}")

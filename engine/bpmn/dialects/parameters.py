@@ -1,4 +1,8 @@
-"""Translates the input and output parameters of the Java engines to input and output mappings."""
+"""Translates the input and output parameters of the Java engines to input and output mappings.
+
+The Java engines are Camunda 7, Activiti, Flowable and Operaton. Their `${…}` (JUEL) expressions, lists and maps become
+FEEL, this engine's expression language.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def take_parameters(foreign: ForeignSettings) -> None:
             else:
                 foreign.map_output(source, name)
                 if foreign.xml.tag != bpmn("callActivity"):  # a call returns only the requested variables
+                    # `bringsAll` keeps all of the step's results, in addition to the mapped ones.
                     foreign.put("ioMapping").set(saanphaen("bringsAll"), "true")
             drop(parameter)
         if len(container) == 0:

@@ -1,4 +1,8 @@
-"""Translates standard performers and potential owners in the Java engines' `user(a), group(b)` syntax."""
+"""Translates standard performers and potential owners in the Java engines' `user(a), group(b)` syntax.
+
+A performer becomes the assignee of a user task, and potential owners become its candidate users and groups.
+`foreign.put` writes these settings into the XML tree, and the translated role is removed from it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Translates the Quartz cron syntax of the Java engines, where Sunday is day 1. For the reader it is 0."""
+"""Translates the Quartz cron syntax of the Java engines to this engine's cron syntax.
+
+Sunday is day 1 in Quartz and day 0 in this engine, so weekday numbers are replaced with names.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,9 @@ from engine.bpmn.dialects.editing import holds_only
 from engine.bpmn.parse_context import text_of
 
 _DAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
+# Second, minute, hour, day of month, month and weekday.
 _FIELD_COUNT: Final = 6
+# `6L` is the last Friday of the month, and `6#3` the third.
 _LAST_OR_NTH: Final = re.compile(r"([1-7])(L|#[1-5])", re.ASCII)
 _SPAN: Final = re.compile(r"([1-7])(?:-([1-7]))?(?:/([1-7]))?", re.ASCII)
 

@@ -1,6 +1,8 @@
 """Translates SpiffWorkflow diagrams.
 
-Conditions and scripts are Python and are rejected. Operators become task types, and texts are kept as properties.
+Conditions and scripts are Python and are rejected. Operators (SpiffWorkflow's service connectors) become task types,
+and texts are kept as properties. Translated settings are removed from the XML tree, and validation reports those that
+remain.
 
 Source: the page on SpiffWorkflow's own BPMN extensions in its documentation.
 """

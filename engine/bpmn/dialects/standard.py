@@ -42,6 +42,7 @@ def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str
 def _translate_implementation(xml: etree._Element, context: ParseContext) -> None:
     """Use the implementation's name as the task type, unless a setting already defines what the task does."""
     name = (xml.get("implementation") or "").strip()
+    # Values such as `##WebService` name a technology, not a task type.
     if not name or name in _TECHNOLOGIES or name.startswith("##") or xml.get("messageRef"):
         return
     setting = next(xml.iterdescendants(*_SETTINGS), None)
@@ -60,13 +61,13 @@ def _translate_script(xml: etree._Element, context: ParseContext) -> None:
     The standard has no attribute that names a result variable.
     """
     script = xml.find(bpmn("script"))
-    language = _LANGUAGES[str(xml.tag)]
+    language_attribute = _LANGUAGES[str(xml.tag)]
     if script is None or not is_text(script):
         return
-    if not _FEEL.fullmatch((xml.get(language) or "").strip()) and not has_feel_prefix(text_of(script)):
+    if not _FEEL.fullmatch((xml.get(language_attribute) or "").strip()) and not has_feel_prefix(text_of(script)):
         return
     if next(xml.iterdescendants(*_SETTINGS), None) is None:
         setting = ForeignSettings(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
         setting.set(saanphaen("resultAs"), "variables")
         drop(script)
-        xml.attrib.pop(language, None)
+        xml.attrib.pop(language_attribute, None)

@@ -35,6 +35,7 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
     if root.find(f".//{{{BPMNDI}}}BPMNShape") is not None:  # the byte search above misses UTF-16 files
         return data
     drawing = draw(definitions, read_scene(root, definitions))
+    # `plane` is the ID of the process or collaboration to draw. It is empty if there is none.
     if not drawing.plane or (not drawing.shapes and root.find(DIAGRAM) is not None):
         return data
     text = _prepare_text(data, file, root, definitions)

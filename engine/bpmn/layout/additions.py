@@ -1,4 +1,7 @@
-"""Places shapes that were added to another drawing of the same process, by following their flows."""
+"""Adds new shapes to the existing drawing of a process, next to the steps that their flows connect.
+
+The shapes come from another drawing of the same process. A `Board` is the drawing being edited.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +15,7 @@ from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.gaps import CONTAINER_KINDS
 from engine.bpmn.layout.lane_changes import move_into_lane
 
+# The source ID and the target ID, by flow ID.
 Flows = Mapping[str, tuple[str, str]]
 
 
@@ -51,25 +55,27 @@ def _place_shape(board: Board, step: str, shape: DiagramShape, flows: Flows, lan
     outgoing = {target: flow for flow, (source, target) in flows.items() if source == step}
     for flow in incoming:
         if outgoing and flow in board.ends:
-            onward = outgoing.get(board.ends[flow][1]) or next(iter(outgoing.values()))
+            outgoing_flow = outgoing.get(board.ends[flow][1]) or next(iter(outgoing.values()))
             if lane in board.drawing.shapes and board.attempt(
-                [partial(_place_in_new_column, board, flow, block, onward, lane)]
+                [partial(_place_in_new_column, board, flow, block, outgoing_flow, lane)]
             ):
                 return True
-            if board.insert_on_flow(flow, block, onward):
+            if board.insert_on_flow(flow, block, outgoing_flow):
                 return True
     return any(board.put_after(flows[flow][0], block, flow) for flow in incoming)
 
 
-def _place_in_new_column(board: Board, flow: str, block: LayoutBlock, onward: str, lane: str) -> bool:
+def _place_in_new_column(board: Board, flow: str, block: LayoutBlock, outgoing_flow: str, lane: str) -> bool:
+    """Insert a block into a flow in a new column, and move it into its lane. Return whether that worked."""
     source, target = board.ends[flow]
-    if not put_in_column(board, flow, block, onward):
+    if not put_in_column(board, flow, block, outgoing_flow):
         return False
-    board.ends |= {flow: (source, block.entry), onward: (block.exit, target)}
+    board.ends |= {flow: (source, block.entry), outgoing_flow: (block.exit, target)}
     return move_into_lane(board, [block.entry], lane)
 
 
 def _keep_in_lane(board: Board, step: str, lane: str) -> bool:
+    """Move a step into its lane if it lies outside. Return False if it needs to move but cannot."""
     shapes = board.drawing.shapes
     if step in board.hosts or step not in shapes or lane not in shapes or shapes[lane].overlaps(shapes[step]):
         return True

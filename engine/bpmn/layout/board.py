@@ -2,6 +2,9 @@
 
 A manual layout stays recognisable: existing shapes keep their order and their rows, and move only right or down. If
 there is no clean position, the operation returns False, and the caller can lay out the whole diagram again.
+
+A block (`LayoutBlock`) is a group of shapes that is placed as a unit. Shapes and edges are keyed by element ID, and
+points are `(x, y)` pairs in which y grows downwards.
 """
 
 from __future__ import annotations
@@ -29,7 +32,9 @@ class Board:
     """An editable drawing, with the source and target of each edge and the host of each boundary event."""
 
     drawing: Drawing
+    # The source ID and the target ID, by edge ID.
     ends: dict[str, tuple[str, str]]
+    # The ID of the activity to which each boundary event is attached.
     hosts: Mapping[str, str]
     labels: Mapping[str, DiagramShape]  # relative to their shapes
 
@@ -62,6 +67,7 @@ class Board:
             return False
         container = next((shapes[name] for name in self._containers_of(source) if shapes[name].kind != "lane"), None)
         source_shape = shapes[self.hosts.get(source, source)]
+        # Edges may cross pools, lanes and groups, but no expanded sub-process that does not enclose the source.
         obstacles = [
             shape
             for shape in shapes.values()
@@ -101,7 +107,7 @@ class Board:
             max(x, shape.x - EVENT_SIZE / 2), shape.bottom - EVENT_SIZE / 2, EVENT_SIZE, EVENT_SIZE
         )
 
-    def remove_shapes(self, names: Collection[str], incoming_ids: Iterable[str], onward_id: str) -> bool:
+    def remove_shapes(self, shape_ids: Collection[str], incoming_ids: Iterable[str], onward_id: str) -> bool:
         """Remove shapes and their edges, and extend the incoming edges along the outgoing edge."""
         onward_points = self.drawing.edges.pop(onward_id, [])
         for flow_id in incoming_ids:
@@ -111,26 +117,26 @@ class Board:
             if points:
                 self.drawing.edges[flow_id] = join_edges(points, onward_points)
                 self.ends[flow_id] = (self.ends[flow_id][0], self.ends[onward_id][1])
-        for name in names:
+        for name in shape_ids:
             self.drawing.shapes.pop(name, None)
         for name, ends in self.ends.items():
-            if not set(ends).isdisjoint(names):
+            if not set(ends).isdisjoint(shape_ids):
                 self.drawing.edges.pop(name, None)
         return True
 
-    def block_of(self, step: str, names: Collection[str]) -> LayoutBlock | None:
+    def block_of(self, step: str, shape_ids: Collection[str]) -> LayoutBlock | None:
         """Return a block of a step and the shapes that move with it, or None if the step is not drawn."""
-        shapes = {name: shape for name, shape in self.drawing.shapes.items() if name in names}
-        inner = {name for name, ends in self.ends.items() if set(ends) <= set(names)}
+        shapes = {name: shape for name, shape in self.drawing.shapes.items() if name in shape_ids}
+        inner = {name for name, ends in self.ends.items() if set(ends) <= set(shape_ids)}
         edges = {name: points for name, points in self.drawing.edges.items() if name in inner}
         return LayoutBlock(Drawing(self.drawing.plane, shapes, edges), step, step) if step in shapes else None
 
-    def external_edges(self, names: Collection[str], excluded: Collection[str]) -> dict[str, tuple[str, str]]:
+    def external_edges(self, shape_ids: Collection[str], excluded: Collection[str]) -> dict[str, tuple[str, str]]:
         """Return the ends of the edges between these shapes and other shapes, except the excluded edges."""
         return {
             flow_id: ends
             for flow_id, ends in self.ends.items()
-            if flow_id not in excluded and ends[0] != ends[1] and (ends[0] in names) != (ends[1] in names)
+            if flow_id not in excluded and ends[0] != ends[1] and (ends[0] in shape_ids) != (ends[1] in shape_ids)
         }
 
     def attempt(self, changes: Iterable[Callable[[], bool]]) -> bool:
@@ -146,17 +152,17 @@ class Board:
         """Insert a block into a horizontal segment of an edge, lengthening the segment if necessary."""
         width = block.frame.width
         start, end = self.drawing.edges[flow_id][segment : segment + 2]
-        low, high = sorted((start[0], end[0]))
-        if high - low < width + 2 * _MIN_SPACING:
-            self._open_gap(RIGHT, low, width + 2 * _GAP - (high - low))
+        left_x, right_x = sorted((start[0], end[0]))
+        if right_x - left_x < width + 2 * _MIN_SPACING:
+            self._open_gap(RIGHT, left_x, width + 2 * _GAP - (right_x - left_x))
             start, end = self.drawing.edges[flow_id][segment : segment + 2]
-            low, high = sorted((start[0], end[0]))
+            left_x, right_x = sorted((start[0], end[0]))
         leads_right = start[0] < end[0]
-        if start[1] != end[1] or high - low < width + 2 * _MIN_SPACING:
+        if start[1] != end[1] or right_x - left_x < width + 2 * _MIN_SPACING:
             return False
         source, target = self.ends[flow_id]
         oriented = block if leads_right or block.entry == block.exit else block.mirrored()
-        placed = oriented.at((low + high - width) / 2, start[1])
+        placed = oriented.at((left_x + right_x - width) / 2, start[1])
         frame = placed.frame
         if not all(self.drawing.shapes[name].contains(frame) for name in self._containers_of(source)):
             return False
@@ -165,6 +171,7 @@ class Board:
         points = self.drawing.edges[flow_id]
         entry_x = placed.first.x if leads_right else placed.first.right
         exit_points = placed.exit_path if leads_right or block.entry != block.exit else ((placed.first.x, start[1]),)
+        # If the block's exit is in another row, the outgoing edge needs two bends to return to the segment.
         corner = exit_points[-1][0] + (_MIN_SPACING if leads_right else -_MIN_SPACING)
         turn = () if exit_points[-1][1] == start[1] else ((corner, exit_points[-1][1]), (corner, start[1]))
         self.drawing.edges[flow_id] = straightened([*points[: segment + 1], (entry_x, start[1])])
@@ -174,13 +181,13 @@ class Board:
         return True
 
     def _insert_in_taller_row(
-        self, flow_id: str, segment: int, block: LayoutBlock, onward_id: str, above: float
+        self, flow_id: str, segment: int, block: LayoutBlock, onward_id: str, space_above: float
     ) -> bool:
         """Insert a block into a horizontal segment of an edge, after moving the neighbouring rows away."""
         points = self.drawing.edges[flow_id]
         row = points[segment][1]
         self._open_gap(DOWN, row + 1, block.frame.bottom - block.first.middle[1])
-        self._open_gap(DOWN, row - 1, above)
+        self._open_gap(DOWN, row - 1, space_above)
         return len(self.drawing.edges[flow_id]) == len(points) and self._insert_on_segment(
             flow_id, segment, block, onward_id
         )
@@ -202,7 +209,8 @@ class Board:
         places = [(row, make_space) for row in range(_MAX_ROWS) for make_space in (False, True)]
         return self.attempt([partial(self._place_in_row, source, block, row, make_space) for row, make_space in places])
 
-    def _place_in_row(self, source: str, block: LayoutBlock, row: int, make_space: bool) -> bool:  # noqa: FBT001 - of this file only
+    # only called in this file
+    def _place_in_row(self, source: str, block: LayoutBlock, row: int, make_space: bool) -> bool:  # noqa: FBT001
         predecessor = self.drawing.shapes[source]
         frame = block.frame
         if make_space:
@@ -231,10 +239,10 @@ class Board:
     def _grow_containers(self, source: str, block: LayoutBlock) -> LayoutBlock:
         """Enlarge the sub-processes, lanes and pool around the source step so that they contain the block."""
         for name in self._containers_of(source):
-            above = self.drawing.shapes[name].y + _MIN_SPACING - block.frame.y
-            if above > 0:
-                self._open_gap(DOWN, self.drawing.shapes[name].y + 1, above)
-                block = block.moved(0, above)
+            overflow_above = self.drawing.shapes[name].y + _MIN_SPACING - block.frame.y
+            if overflow_above > 0:
+                self._open_gap(DOWN, self.drawing.shapes[name].y + 1, overflow_above)
+                block = block.moved(0, overflow_above)
             container = self.drawing.shapes[name]
             frame = block.frame
             self._open_gap(RIGHT, container.right - 1, frame.right + _MIN_SPACING - container.right)

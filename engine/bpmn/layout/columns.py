@@ -14,12 +14,17 @@ _GAP: Final = 40.0
 
 
 def put_in_column(board: Board, flow: str, block: LayoutBlock, onward: str) -> bool:
-    """Put a block on a flow, in a new column. Its lines are provisional until `move_into_lane` chooses its row."""
+    """Insert a block of shapes into a flow, in a new column. Return False if an end is not drawn.
+
+    `onward` is the ID of the new flow from the block to the original target. The edges are provisional until
+    `move_into_lane` chooses the block's row.
+    """
     shapes = board.drawing.shapes
     source, target = board.ends.get(flow, ("", ""))
     if source not in shapes or target not in shapes:
         return False
     gap_x = shapes[target].x - 1 if shapes[target].x > shapes[source].right else shapes[source].right + 1
+    # A straight flow from right to left needs a mirrored block.
     if shapes[target].right < shapes[source].x and len({y for _, y in board.drawing.edges.get(flow, ())}) == 1:
         gap_x = shapes[target].right + 1
         block = block.mirrored()

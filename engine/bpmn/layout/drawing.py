@@ -1,4 +1,9 @@
-"""Lays out a whole file: scopes from the innermost outwards, then pools and lanes, then their edges."""
+"""Computes the automatic layout of a BPMN file.
+
+A scope is a process or a sub-process. Scopes are laid out from the innermost outwards, followed by pools and lanes, and
+then by associations and message flows. The `Scene` lists the parts that are only drawn and never executed, such as
+pools, lanes and notes.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +19,7 @@ from engine.bpmn.vocabulary import CONTAINERS, EVENTS, GATEWAYS
 _ORIGIN: Final[Point] = (160.0, 80.0)
 _HEADER_WIDTH: Final = 30.0  # the strip that shows the name of a pool or lane
 _POOL_GAP: Final = 60.0
+# The height of a pool whose process is not shown.
 _BLACK_BOX_HEIGHT: Final = 60.0
 _CONTENT_OFFSET: Final[Point] = (10.0, 30.0)  # from the corner of a sub-process to its content
 _MIN_SUB_PROCESS_SIZE: Final = (140.0, 100.0)  # width and height when expanded
@@ -28,6 +34,7 @@ class DiagramShape:
     y: float
     width: float
     height: float
+    # "pool", "lane", "group", "expanded" (a sub-process), "decision" (an exclusive gateway) or empty.
     kind: str = ""
 
     @property
@@ -58,6 +65,7 @@ class DiagramShape:
 class Drawing:
     """Shapes and edges, keyed by the ID of the element that they show."""
 
+    # The ID of the process or collaboration that the diagram shows.
     plane: str
     shapes: dict[str, DiagramShape] = field(default_factory=dict)
     edges: dict[str, list[Point]] = field(default_factory=dict)
@@ -77,30 +85,36 @@ class _ScopeLayout:
 def draw(definitions: Definitions, scene: Scene) -> Drawing:
     """Lay out everything in a file."""
     drawing = Drawing(scene.plane)
+    # Layouts are keyed by process ID and then by scope ID. The outermost scope has the ID of the process.
     layouts = {process.id: _lay_out(process, scene) for process in definitions.processes}
     processes = {process.id: process for process in definitions.processes}
     pool_rows = [(pool.id, pool.process) for pool in scene.pools]
-    pool_rows += [("", process_id) for process_id in processes if process_id not in {name for _, name in pool_rows}]
-    depths = {process_id: _depth(scene.lanes.get(process_id, ())) for process_id in processes}
+    pool_rows += [
+        ("", process_id)
+        for process_id in processes
+        if process_id not in {pool_process_id for _, pool_process_id in pool_rows}
+    ]
+    lane_depths = {process_id: _depth(scene.lanes.get(process_id, ())) for process_id in processes}
     width = max(
         (
-            layouts[name][name].width + _HEADER_WIDTH * (depths[name] + bool(pool))
-            for pool, name in pool_rows
-            if name in layouts
+            layouts[pool_process_id][pool_process_id].width
+            + _HEADER_WIDTH * (lane_depths[pool_process_id] + bool(pool))
+            for pool, pool_process_id in pool_rows
+            if pool_process_id in layouts
         ),
         default=600.0,
     )
     top = _ORIGIN[1]
-    for pool, name in pool_rows:
-        if name is None or name not in layouts:
+    for pool, pool_process_id in pool_rows:
+        if pool_process_id is None or pool_process_id not in layouts:
             drawing.shapes[pool] = DiagramShape(_ORIGIN[0], top, width, _BLACK_BOX_HEIGHT, "pool")
             top += _BLACK_BOX_HEIGHT + _POOL_GAP
             continue
         header_width = _HEADER_WIDTH if pool else 0.0
-        process_layout = layouts[name][name]
+        process_layout = layouts[pool_process_id][pool_process_id]
         if pool:
             drawing.shapes[pool] = DiagramShape(_ORIGIN[0], top, width, process_layout.height, "pool")
-        lanes = scene.lanes.get(name, ())
+        lanes = scene.lanes.get(pool_process_id, ())
         _draw_lanes(
             lanes,
             process_layout,
@@ -108,7 +122,10 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
             drawing,
         )
         _draw_scopes(
-            processes[name], layouts[name], (_ORIGIN[0] + header_width + _HEADER_WIDTH * depths[name], top), drawing
+            processes[pool_process_id],
+            layouts[pool_process_id],
+            (_ORIGIN[0] + header_width + _HEADER_WIDTH * lane_depths[pool_process_id], top),
+            drawing,
         )
         top += process_layout.height + _POOL_GAP
     _draw_lines(scene, drawing)
@@ -116,6 +133,7 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
 
 
 def _lay_out(process: Process, scene: Scene) -> dict[str, _ScopeLayout]:
+    """Lay out the process and each of its sub-processes, and return the layouts by scope ID."""
     notes: dict[str, list[Artifact]] = {}
     for artifact in scene.artifacts:
         notes.setdefault(artifact.scope, []).append(artifact)
@@ -126,17 +144,17 @@ def _lay_out(process: Process, scene: Scene) -> dict[str, _ScopeLayout]:
         source = process.elements.get(association.source)
         if source is not None and association.target in process.elements:
             flows.setdefault(source.scope, []).append(association)
-    lane_of, lanes = _number_lanes(scene.lanes.get(process.id, ()))
+    lane_numbers, lane_count = _number_lanes(scene.lanes.get(process.id, ()))
     layouts: dict[str, _ScopeLayout] = {}
     for scope in reversed(tuple(process.children)):  # an inner scope is read after the one around it
         elements = [process.elements[element_id] for element_id in process.children[scope]]
         boxes = {
-            element.id: Box(*_element_size(element, layouts), lane_of.get(element.id, 0), len(element.boundary))
+            element.id: Box(*_element_size(element, layouts), lane_numbers.get(element.id, 0), len(element.boundary))
             for element in elements
             if element.attached_to is None
         }
         links = _build_links(flows.get(scope, ()), process, boxes)
-        arrangement = arrange(boxes, links, lanes if scope == process.id else 1)
+        arrangement = arrange(boxes, links, lane_count if scope == process.id else 1)
         layouts[scope] = _with_notes(arrangement, boxes, notes.get(scope, ()), scene.associations)
     return layouts
 
@@ -153,6 +171,7 @@ def _element_size(element: Element, layouts: Mapping[str, _ScopeLayout]) -> tupl
 
 
 def _build_links(flows: Sequence[Connection], process: Process, boxes: Mapping[str, Box]) -> list[Link]:
+    """Convert flows to links between boxes. A flow from a boundary event starts at the box of its activity."""
     links: list[Link] = []
     for flow in flows:
         source = process.elements[flow.source]
@@ -214,6 +233,7 @@ def _draw_lanes(lanes: Sequence[Lane], layout: _ScopeLayout, frame: DiagramShape
     last = sum(1 for _ in _innermost(lanes)) - 1
 
     def draw_lane(lane: Lane, indent: float, number: int) -> tuple[float, float, int]:
+        """Draw a lane and its nested lanes. Return its top, its bottom and the next innermost lane's number."""
         top = bottom = 0.0
         if lane.inner:
             for index, inner in enumerate(lane.inner):

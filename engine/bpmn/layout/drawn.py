@@ -1,4 +1,8 @@
-"""Reads a file's diagram interchange (its drawing) as plain values and writes changes back."""
+"""Reads a file's diagram interchange (its drawing) as plain values and writes changes back.
+
+A plane is one canvas of the file, with the shapes and edges of a process, collaboration or collapsed sub-process.
+Shapes and edges are keyed by the ID of the element that they show.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,9 @@ class DiagramPlane:
     """One plane of a file, with its original drawing and an editable copy."""
 
     plane: etree._Element
+    # The drawing as it was read, with which `write` compares the edited one.
     before: Drawing
+    # Holds the copy that callers edit.
     board: Board
 
     @classmethod
@@ -95,27 +101,29 @@ class DiagramPlane:
     def write(self) -> None:
         """Write the changes to the XML. Colours, IDs and unmoved shapes stay as they are."""
         after = self.board.drawing
-        drawn: dict[tuple[str, str], etree._Element] = {}
+        xml_by_tag_and_id: dict[tuple[str, str], etree._Element] = {}
         for xml in self.plane.iterchildren(SHAPE, EDGE):
-            drawn.setdefault((str(xml.tag), depicted_element_id(xml)), xml)
+            xml_by_tag_and_id.setdefault((str(xml.tag), depicted_element_id(xml)), xml)
         for name, shape in after.shapes.items():
             old = self.before.shapes.get(name)
             if shape != old:
-                xml = self._get_or_create(SHAPE, name, drawn)
+                xml = self._get_or_create(SHAPE, name, xml_by_tag_and_id)
                 _set_shape(xml, shape)
                 if old is not None:
                     _move_label(xml, shape.x - old.x, shape.y - old.y)
         for name, points in after.edges.items():
             earlier = self.before.edges.get(name, [])
             if points != earlier:
-                xml = self._get_or_create(EDGE, name, drawn)
+                xml = self._get_or_create(EDGE, name, xml_by_tag_and_id)
                 _update_edge_label(xml, earlier, points)
                 _set_edge(xml, points)
 
-    def _get_or_create(self, tag: str, name: str, drawn: Mapping[tuple[str, str], etree._Element]) -> etree._Element:
+    def _get_or_create(
+        self, tag: str, element_id: str, xml_by_tag_and_id: Mapping[tuple[str, str], etree._Element]
+    ) -> etree._Element:
         """Return the shape or edge of an element, creating it if it is missing."""
-        xml = drawn.get((tag, name))
-        return insert_element(self.plane, etree.Element(tag, _id_attributes(name))) if xml is None else xml
+        xml = xml_by_tag_and_id.get((tag, element_id))
+        return insert_element(self.plane, etree.Element(tag, _id_attributes(element_id))) if xml is None else xml
 
 
 def replace_layout(root: etree._Element, drawing: Drawing) -> None:
@@ -132,14 +140,14 @@ def replace_layout(root: etree._Element, drawing: Drawing) -> None:
         if diagram is not None:
             remove_element(diagram)
     first.set("bpmnElement", drawing.plane)
-    drawn = DiagramPlane.of(first, root)
-    old = drawn.before
+    diagram_plane = DiagramPlane.of(first, root)
+    old = diagram_plane.before
     groups = {name: shape for name, shape in old.shapes.items() if shape.kind == "group"}
     group_frames = {
         name: _group_frame(_shapes_in_group(group, old), drawing.shapes) or group for name, group in groups.items()
     }
-    drawn.board.drawing = Drawing(drawing.plane, {**drawing.shapes, **group_frames}, drawing.edges)
-    drawn.write()
+    diagram_plane.board.drawing = Drawing(drawing.plane, {**drawing.shapes, **group_frames}, drawing.edges)
+    diagram_plane.write()
 
 
 def depicted_element_id(xml: etree._Element) -> str:

@@ -9,10 +9,11 @@ from typing import Final
 from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.grid import Point, straightened
 
+# The two axes, which are also the indexes of x and y in a point.
 RIGHT: Final = 0
 DOWN: Final = 1
 CONTAINER_KINDS: Final = frozenset({"pool", "lane", "expanded", "group"})
-"""The kinds of shape that contain other shapes."""
+"""The kinds of shape that contain other shapes. "expanded" is an expanded sub-process."""
 
 
 def open_gap(
@@ -24,7 +25,10 @@ def open_gap(
     at: float,
     size: float,
 ) -> None:
-    """Open a gap at an x (`RIGHT`) or y (`DOWN`) coordinate. `hosts` maps boundary events to their hosts."""
+    """Open a gap of `size` at the coordinate `at`, which is an x for `RIGHT` and a y for `DOWN`.
+
+    `hosts` maps each boundary event to its activity. `ends` maps each edge to the IDs of its source and target.
+    """
     if size <= 0:
         return
     shapes = drawing.shapes
@@ -70,6 +74,7 @@ def _stretch_edge(
     for end_offset, indexes in ((end_offsets[0], range(last)), (end_offsets[1], range(last, 0, -1))):
         if end_offset is None:
             continue
+        # The waypoints that are aligned with an end move as far as that end does.
         for index in indexes:
             if points[index][axis] != points[indexes[0]][axis]:
                 break

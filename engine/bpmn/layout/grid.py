@@ -1,4 +1,6 @@
-"""Lays out one scope on a grid: layers from left to right, a row per branch and a band per lane.
+"""Lays out one process or sub-process (a scope) on a grid.
+
+The grid has columns, called layers, from left to right, a row for each branch and a horizontal band for each lane.
 
 Each cell holds one shape or one flow, so a flow never crosses a shape. Horizontal segments run through the flow's own
 cells, vertical segments run in the gutters between layers, and backward flows run in channels above the rows.
@@ -50,6 +52,7 @@ class Link:
 class Arrangement:
     """The positions of boxes, flows and lanes, relative to the top left corner of the scope."""
 
+    # The top left corner of each box.
     corners: dict[str, Point] = field(default_factory=dict)
     routes: dict[str, list[Point]] = field(default_factory=dict)
     lanes: list[tuple[float, float]] = field(default_factory=list)  # top and height of each
@@ -63,9 +66,9 @@ def boundary_event_corner(box: Box, corner: Point, index: int) -> Point:
     return (corner[0] + step * (index + 1) - EVENT_SIZE / 2, corner[1] + box.height - EVENT_SIZE / 2)
 
 
-def arrange(boxes: Mapping[str, Box], links: Sequence[Link], lanes: int = 1) -> Arrangement:
+def arrange(boxes: Mapping[str, Box], links: Sequence[Link], lane_count: int = 1) -> Arrangement:
     """Lay out one scope."""
-    return _Grid(boxes, links, max(1, lanes)).build_arrangement()
+    return _Grid(boxes, links, max(1, lane_count)).build_arrangement()
 
 
 @dataclass(slots=True)
@@ -111,10 +114,10 @@ class _Grid:
             for link in self._links
             if link.id not in self._back_links
         }
-        bounded = sum(spans.values()) <= _DUMMIES_PER_EDGE * (len(self._links) + len(self._boxes))
+        is_within_cell_limit = sum(spans.values()) <= _DUMMIES_PER_EDGE * (len(self._links) + len(self._boxes))
         paths: dict[str, list[_Cell]] = {}
         for link in self._links:
-            if link.id not in spans or (spans[link.id] > 1 and not bounded):
+            if link.id not in spans or (spans[link.id] > 1 and not is_within_cell_limit):
                 continue
             source = self._cells[link.source]
             between = [_Cell(source.layer + step, source.lane) for step in range(1, spans[link.id])]
@@ -123,6 +126,7 @@ class _Grid:
 
     def _place_rows(self) -> None:
         """Keep the first branch in its predecessor's row, and put the others below it in file order."""
+        # Cells are mutable and not hashable, so they are keyed by `id()`.
         predecessors: dict[int, list[_Cell]] = {}
         below: set[int] = set()  # cells that a boundary event leads to
         layers: list[dict[int, _Cell]] = [{} for _ in range(max(self._layer.values(), default=0) + 1)]
@@ -150,16 +154,16 @@ class _Grid:
         for name, box in self._boxes.items():
             layer = self._layer[name]
             widths[layer] = max(widths[layer], box.width)
-        crossing = [0] * (len(widths) + 1)  # flows that turn in the gutter before each layer
+        turn_counts = [0] * (len(widths) + 1)  # flows that turn in the gutter before each layer
         for link in self._links:
             path = self._paths.get(link.id)
             if path is None:
-                crossing[self._layer[link.source] + 1] += 1
-                crossing[self._layer[link.target]] += 1
+                turn_counts[self._layer[link.source] + 1] += 1
+                turn_counts[self._layer[link.target]] += 1
                 continue
             for cell in path[1:]:
-                crossing[cell.layer] += 1
-        return _Columns(widths, crossing)
+                turn_counts[cell.layer] += 1
+        return _Columns(widths, turn_counts)
 
     def _row_tops(self) -> tuple[list[dict[int, tuple[float, float]]], list[tuple[float, float]]]:
         """Return top and height of each row of each lane, and top and height of the lanes."""
@@ -185,6 +189,7 @@ class _Grid:
                 tops[row] = (top, height)
                 boundary_count = boundary_counts[lane].get(row, 0)
                 top += height + _ROW_GAP + (EVENT_SIZE / 2 + _TRACK * boundary_count if boundary_count else 0.0)
+            # The last row needs no gap below it. An empty lane gets 60 units of height in place of rows.
             top += _MARGIN - (_ROW_GAP if tops else -60.0)
             rows.append(tops)
             lanes.append((start, top - start))
@@ -193,28 +198,35 @@ class _Grid:
     def _route(
         self, link: Link, arrangement: Arrangement, columns: _Columns, rows: Sequence[Mapping[int, tuple[float, float]]]
     ) -> list[Point]:
+        """Return a flow's waypoints, which run through its cells or, if it has none, above the rows."""
         source = self._boxes[link.source]
         target = self._boxes[link.target]
         corner = arrangement.corners[link.source]
         target_corner = arrangement.corners[link.target]
         points: list[Point]
         if link.boundary_index is None:
-            height = corner[1] + source.height / 2
-            points = [(corner[0] + source.width, height)]
+            start_y = corner[1] + source.height / 2
+            points = [(corner[0] + source.width, start_y)]
         else:
             event_corner = boundary_event_corner(source, corner, link.boundary_index)
-            height = event_corner[1] + EVENT_SIZE + _TRACK * (link.boundary_index % _MAX_TRACKS + 1) / 2
+            start_y = event_corner[1] + EVENT_SIZE + _TRACK * (link.boundary_index % _MAX_TRACKS + 1) / 2
             points = [
                 (event_corner[0] + EVENT_SIZE / 2, event_corner[1] + EVENT_SIZE),
-                (event_corner[0] + EVENT_SIZE / 2, height),
+                (event_corner[0] + EVENT_SIZE / 2, start_y),
             ]
         end = (target_corner[0], target_corner[1] + target.height / 2)
         path = self._paths.get(link.id)
         if path is None:
-            channel = _TRACK * (columns.next_channel() % _MAX_TRACKS + 1)
-            first = columns.turn(self._layer[link.source] + 1)
-            last = columns.turn(self._layer[link.target])
-            points += [(first, height), (first, channel), (last, channel), (last, end[1]), end]
+            channel_y = _TRACK * (columns.next_channel() % _MAX_TRACKS + 1)
+            first_turn_x = columns.turn(self._layer[link.source] + 1)
+            last_turn_x = columns.turn(self._layer[link.target])
+            points += [
+                (first_turn_x, start_y),
+                (first_turn_x, channel_y),
+                (last_turn_x, channel_y),
+                (last_turn_x, end[1]),
+                end,
+            ]
             return straightened(points)
         for cell in path[1:]:
             turn = columns.turn(cell.layer)
@@ -257,7 +269,9 @@ class _Columns:
         return self._channels - 1
 
 
-def _preferred_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001 - of this file only
+# only called in this file
+def _preferred_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001
+    """Return the topmost row of a cell's predecessors in its lane, or the next row if `is_below`."""
     rows = [predecessor.row for predecessor in predecessors if predecessor.lane == cell.lane]
     return float(min(rows, default=0) + is_below)
 
@@ -291,16 +305,16 @@ def _find_back_links(boxes: Mapping[str, Box], links: Sequence[Link]) -> set[str
         state[root] = 1
         stack = [(root, iter(outgoing.get(root, ())))]
         while stack:
-            name, rest = stack[-1]
-            following = next(rest, None)
-            if following is None:
+            name, remaining_links = stack[-1]
+            next_link = next(remaining_links, None)
+            if next_link is None:
                 state[name] = 2
                 stack.pop()
-            elif state.get(following.target) == 1:
-                back.add(following.id)
-            elif following.target not in state:
-                state[following.target] = 1
-                stack.append((following.target, iter(outgoing.get(following.target, ()))))
+            elif state.get(next_link.target) == 1:
+                back.add(next_link.id)
+            elif next_link.target not in state:
+                state[next_link.target] = 1
+                stack.append((next_link.target, iter(outgoing.get(next_link.target, ()))))
     return back
 
 

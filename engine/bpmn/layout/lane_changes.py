@@ -1,4 +1,8 @@
-"""Changes the lanes of a drawing without rearranging it: shapes keep their columns and their order."""
+"""Changes the lanes of a drawing without rearranging it: shapes keep their columns and their order.
+
+A `Board` is the drawing being edited, and its `ends` holds the source and target of each flow. A row is identified by
+the y coordinate of the centres of its shapes.
+"""
 
 from __future__ import annotations
 
@@ -34,39 +38,47 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     left = min(shape.x for shape in moving.values())
     right = max(shape.right for shape in moving.values())
     height = max(shape.height for shape in moving.values()) + 2 * _MARGIN
-    area = shapes[lane]
+    lane_shape = shapes[lane]
 
-    def is_free(middle: float) -> bool:
-        frame = DiagramShape(left - _MARGIN, middle - height / 2, right - left + 2 * _MARGIN, height)
+    def is_free(center_y: float) -> bool:
+        frame = DiagramShape(left - _MARGIN, center_y - height / 2, right - left + 2 * _MARGIN, height)
         return (
-            area.contains(frame)
+            lane_shape.contains(frame)
             and not any(
                 shape.overlaps(frame) for shape in shapes.values() if shape.kind not in CONTAINER_KINDS - {"expanded"}
             )
             and not any(crosses(*segment, frame) for points in edges.values() for segment in pairwise(points))
         )
 
+    # Try the lane's existing rows, nearest first, and then its centre.
     rows = sorted(
-        {shape.middle[1] for shape in shapes.values() if shape.kind not in CONTAINER_KINDS and area.contains(shape)}
+        {
+            shape.middle[1]
+            for shape in shapes.values()
+            if shape.kind not in CONTAINER_KINDS and lane_shape.contains(shape)
+        }
     )
     rows.sort(key=lambda middle: abs(middle - moving[steps[0]].middle[1]))
-    row = next(filter(is_free, (*rows, area.middle[1])), None)
-    first = moving[steps[0]]
-    if area.contains(first) and (row is None or abs(row - first.middle[1]) > _ROW_HEIGHT):
+    row_y = next(filter(is_free, (*rows, lane_shape.middle[1])), None)
+    first_shape = moving[steps[0]]
+    if lane_shape.contains(first_shape) and (row_y is None or abs(row_y - first_shape.middle[1]) > _ROW_HEIGHT):
         # A new row directly below keeps the flows short.
-        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=first.bottom + _MARGIN / 2, size=_ROW_HEIGHT)
-        area = shapes[lane]
-        row = next(filter(is_free, [first.bottom + _MARGIN + _ROW_HEIGHT / 2]), None)
-    if row is None:
-        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW_HEIGHT)
-        row = area.y + _ROW_HEIGHT / 2
-    shapes |= {step: replace(shape, y=row - shape.height / 2) for step, shape in moving.items()}
-    crossing = {
+        open_gap(
+            board.drawing, board.hosts, board.ends, axis=DOWN, at=first_shape.bottom + _MARGIN / 2, size=_ROW_HEIGHT
+        )
+        lane_shape = shapes[lane]
+        row_y = next(filter(is_free, [first_shape.bottom + _MARGIN + _ROW_HEIGHT / 2]), None)
+    # No row is free, so a new one is opened at the top of the lane.
+    if row_y is None:
+        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=lane_shape.y + 1, size=_ROW_HEIGHT)
+        row_y = lane_shape.y + _ROW_HEIGHT / 2
+    shapes |= {step: replace(shape, y=row_y - shape.height / 2) for step, shape in moving.items()}
+    obstructed_flows = {
         flow: board.ends[flow]
         for flow, points in edges.items()
         if flow in board.ends and any(crosses(*segment, shapes[step]) for step in steps for segment in pairwise(points))
     }
-    return all(board.connect(flow, *ends) for flow, ends in (flows | crossing).items())
+    return all(board.connect(flow, *ends) for flow, ends in (flows | obstructed_flows).items())
 
 
 def close_lane(board: Board, lane: str) -> bool:
@@ -79,7 +91,7 @@ def close_lane(board: Board, lane: str) -> bool:
             shapes[name] = replace(shape, y=shape.y - gap.height)
         elif shape.kind in CONTAINER_KINDS and shape.contains(gap):
             shapes[name] = replace(shape, height=shape.height - gap.height)
-    inside = [flow for flow, points in edges.items() if any(gap.y < y < gap.bottom for _, y in points)]
+    flows_in_lane = [flow for flow, points in edges.items() if any(gap.y < y < gap.bottom for _, y in points)]
     for flow, points in edges.items():
         edges[flow] = [(x, y - gap.height if y >= gap.bottom else y) for x, y in points]
-    return all(board.connect(flow, *board.ends.get(flow, ("", ""))) for flow in inside)
+    return all(board.connect(flow, *board.ends.get(flow, ("", ""))) for flow in flows_in_lane)

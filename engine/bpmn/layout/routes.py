@@ -1,4 +1,8 @@
-"""Routes an edge between existing shapes with horizontal and vertical segments, avoiding obstacles."""
+"""Routes an edge between existing shapes with horizontal and vertical segments, avoiding obstacles.
+
+Each candidate route runs along one channel: a horizontal or vertical line just outside a shape. Length, bends and
+conflicts with other edges add to a route's cost, and the cheapest route is chosen.
+"""
 
 from __future__ import annotations
 
@@ -49,14 +53,15 @@ def route(
     segments = [(segment, points[-1]) for points in other_edges for segment in pairwise(points)]
 
     @cache
-    def penalty(start: Point, stop: Point, end: Point) -> float:
-        if container is not None and not container.contains(_widened(DiagramShape(*stop, 0, 0))) and stop != end:
+    def penalty(start: Point, stop: Point, route_end: Point) -> float:
+        """Return the extra cost of the segment from `start` to `stop`, or infinity if it is not allowed."""
+        if container is not None and not container.contains(_widened(DiagramShape(*stop, 0, 0))) and stop != route_end:
             return math.inf
         if any(crosses(start, stop, shape) for shape in obstacles):
             return math.inf
         grazing = _GRAZING_COST * sum(crosses(start, stop, box) for box in avoided_boxes)
         # Lines to the same point may join.
-        return grazing + sum(_conflict_cost((start, stop), segment) for segment, last in segments if last != end)
+        return grazing + sum(_conflict_cost((start, stop), segment) for segment, last in segments if last != route_end)
 
     best: list[Point] | None = None
     best_cost = math.inf
@@ -80,10 +85,14 @@ def _candidate_routes(
 ) -> Iterator[tuple[float, list[Point]]]:
     """Yield lines between all sides of two shapes, each with the cost of its length, bends and sides."""
     distance = target.x - source.right
-    turn = min(_MIN_SEGMENT, distance / 2) if distance > 0 and source.middle[1] == target.middle[1] else _MIN_SEGMENT
+    turn_distance = (
+        min(_MIN_SEGMENT, distance / 2) if distance > 0 and source.middle[1] == target.middle[1] else _MIN_SEGMENT
+    )
     rows = {y for box in boxes for y in (box.y - _CLEARANCE, box.bottom + _CLEARANCE)}
     columns = {x for box in boxes for x in (box.x - _CLEARANCE, box.right + _CLEARANCE)}
-    for (leaving, start, first_turn), (entering, end, last_turn) in product(_ports(source, turn), _ports(target, turn)):
+    for (leaving, start, first_turn), (entering, end, last_turn) in product(
+        _ports(source, turn_distance), _ports(target, turn_distance)
+    ):
         preferred_exit = "bottom" if from_boundary else "right"
         side_cost = 0.0
         if leaving != preferred_exit:
@@ -100,16 +109,16 @@ def _candidate_routes(
             points = [start, first_turn, *middle, last_turn, end]
             line = straightened(points)
             if math.isclose(_length(line), _length(points)):  # otherwise it doubles back
-                jogs = sum(math.dist(*segment) < _CLEARANCE - 1 for segment in pairwise(line))
-                yield _length(line) + _BEND_COST * len(line) + _CROSSING_COST * jogs + side_cost, line
+                short_segment_count = sum(math.dist(*segment) < _CLEARANCE - 1 for segment in pairwise(line))
+                yield _length(line) + _BEND_COST * len(line) + _CROSSING_COST * short_segment_count + side_cost, line
 
 
-def _ports(shape: DiagramShape, turn: float) -> list[tuple[str, Point, Point]]:
+def _ports(shape: DiagramShape, turn_distance: float) -> list[tuple[str, Point, Point]]:
     """Return each side with its middle and the point at which a line may first turn."""
     x, y = shape.middle
     return [
-        ("right", (shape.right, y), (shape.right + turn, y)),
-        ("left", (shape.x, y), (shape.x - turn, y)),
+        ("right", (shape.right, y), (shape.right + turn_distance, y)),
+        ("left", (shape.x, y), (shape.x - turn_distance, y)),
         ("top", (x, shape.y), (x, shape.y - _CLEARANCE)),
         ("bottom", (x, shape.bottom), (x, shape.bottom + _CLEARANCE)),
     ]
@@ -122,8 +131,9 @@ def _nearest_channels(channels: Iterable[float], start: float, end: float) -> se
 
 def crosses(from_point: Point, to_point: Point, box: DiagramShape) -> bool:
     """Return whether a straight line runs through the inside of a shape."""
-    first = 0.0
-    last = 1.0
+    # The line is clipped to the box, one axis at a time. These are fractions of the line's length.
+    entry_fraction = 0.0
+    exit_fraction = 1.0
     for start, stop, low, high in (
         (from_point[0], to_point[0], box.x, box.right),
         (from_point[1], to_point[1], box.y, box.bottom),
@@ -133,9 +143,9 @@ def crosses(from_point: Point, to_point: Point, box: DiagramShape) -> bool:
                 return False
             continue
         near, far = sorted(((low - start) / (stop - start), (high - start) / (stop - start)))
-        first = max(first, near)
-        last = min(last, far)
-    return first < last
+        entry_fraction = max(entry_fraction, near)
+        exit_fraction = min(exit_fraction, far)
+    return entry_fraction < exit_fraction
 
 
 def join_edges(first: Sequence[Point], second: Sequence[Point]) -> list[Point]:

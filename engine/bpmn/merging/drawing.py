@@ -1,6 +1,9 @@
-"""Merges the drawings of two edited copies.
+"""Merges the drawings of two copies (sides) of a BPMN file that were edited from a common base.
 
 The space that each copy opened for new shapes is kept, and edges follow their shapes.
+
+A part is an XML element that is merged as a unit. The key of a shape or edge is `DRAWING_PREFIX` plus the ID of the
+element that it shows. `origins` names the side from which each merged part was copied.
 """
 
 from __future__ import annotations
@@ -15,7 +18,9 @@ from lxml import etree
 from engine.bpmn import vocabulary as v
 from engine.bpmn.merging.parts import DRAWING_PREFIX, Parts
 
+# x, y, width and height.
 Box = tuple[float, ...]
+# The distances to the right and down.
 Shift = tuple[float, float]
 _BOUNDS_ATTRIBUTES: Final = ("x", "y", "width", "height")
 _BOUNDS: Final = "{*}Bounds"
@@ -29,20 +34,20 @@ def fit_drawing(
     their_side: Parts,
 ) -> None:
     """Align the shapes and edges of a merged file, each of which was copied from one of the two sides."""
-    base_boxes, my_boxes, their_boxes = (_read_boxes(side) for side in (base, our_side, their_side))
+    base_boxes, our_boxes, their_boxes = (_read_boxes(side) for side in (base, our_side, their_side))
     origin_boxes = {
-        key: my_boxes if side is our_side else their_boxes for key, side in origins.items() if key in merged_parts
+        key: our_boxes if side is our_side else their_boxes for key, side in origins.items() if key in merged_parts
     }
     merged_boxes = {key: boxes[key] for key, boxes in origin_boxes.items() if key in boxes}
-    added_by_me = my_boxes.keys() - their_boxes.keys() - base_boxes.keys()
-    added_by_them = their_boxes.keys() - my_boxes.keys() - base_boxes.keys()
-    if added_by_me and added_by_them:  # both sides opened space, so their moves add up
-        common_keys = [key for key in merged_boxes if key in base_boxes and key in my_boxes and key in their_boxes]
+    added_by_us = our_boxes.keys() - their_boxes.keys() - base_boxes.keys()
+    added_by_them = their_boxes.keys() - our_boxes.keys() - base_boxes.keys()
+    if added_by_us and added_by_them:  # both sides opened space, so their moves add up
+        common_keys = [key for key in merged_boxes if key in base_boxes and key in our_boxes and key in their_boxes]
         for key in common_keys:
             merged_boxes[key] = tuple(
-                my_value + their_value - base_value
-                for my_value, their_value, base_value in zip(
-                    my_boxes[key], their_boxes[key], base_boxes[key], strict=True
+                our_value + their_value - base_value
+                for our_value, their_value, base_value in zip(
+                    our_boxes[key], their_boxes[key], base_boxes[key], strict=True
                 )
             )
         steps = [key for key in common_keys if _is_step(key, merged_parts)]
@@ -95,23 +100,24 @@ def _move_shape(shape: etree._Element, before: Box, after: Box) -> None:
         _move(label, _shift(before, after))
 
 
-def _move_edge(edge: etree._Element, source: Shift, target: Shift) -> None:
+def _move_edge(edge: etree._Element, source_shift: Shift, target_shift: Shift) -> None:
     """Move each half of an edge with its step, keeping segments horizontal or vertical where possible."""
     points = list(edge.iterchildren("{*}waypoint"))
-    if not any((*source, *target)):
+    if not any((*source_shift, *target_shift)):
         return
     aligned_axes = [
         [name for name in "xy" if _read_number(start, name) == _read_number(end, name)]
         for start, end in pairwise(points)
     ]
     for number, point in enumerate(points):
-        _move(point, source if 2 * number < len(points) else target)
+        _move(point, source_shift if 2 * number < len(points) else target_shift)
+    # Realign each segment by moving one of its points, but never the first or last point of the edge.
     for (start, end), names in zip(pairwise(points), aligned_axes, strict=True):
         follower, leader = (start, end) if end is points[-1] else (end, start)
         for name in names if follower is not points[0] else ():
             _write_number(follower, name, _read_number(leader, name))
     for label in edge.iter(_BOUNDS):
-        _move(label, source)
+        _move(label, source_shift)
 
 
 def _move(xml: etree._Element, shift: Shift) -> None:

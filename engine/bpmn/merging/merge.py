@@ -1,4 +1,9 @@
-"""Performs a three-way merge of a BPMN file, part by part."""
+"""Performs a three-way merge of a BPMN file, part by part.
+
+A side is one of the two edited copies. A part is an XML element that is taken as a whole from one side, such as a step,
+a flow or a shape. Its key is its ID; the key of a shape or edge is `DRAWING_PREFIX` plus the ID of the element that it
+shows.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +76,7 @@ def merge_diagrams(
     winner = our_side if own_wins else their_side
     keys = list(dict.fromkeys((*their_side, *our_side)))
     sides = {key: our_side if our_side.content_of(key) != base.content_of(key) else their_side for key in keys}
+    # A part conflicts if all three versions of it differ.
     clashes = [
         key
         for key in keys
@@ -99,15 +105,17 @@ def _build_with_layout(
         _update_lane_references(merged_parts, base, our_side, their_side)
         return root, merged_parts
 
-    preferred = next(
+    rearranged_and_other = next(
         (pair for pair in ((their_side, our_side), (our_side, their_side)) if is_rearranged(base, pair[0])), None
     )
-    for layout, edited in (preferred, preferred[::-1]) if preferred else ():
+    # Try the layout of the side that rearranged the diagram, and then that of the other side.
+    for layout_side, other_side in (rearranged_and_other, rearranged_and_other[::-1]) if rearranged_and_other else ():
         root, merged_parts = assemble()
-        if adopt_layout(root, merged_parts, layout, edited):
+        if adopt_layout(root, merged_parts, layout_side, other_side):
             return root
     root, merged_parts = assemble()
-    if preferred:
+    # Neither layout had space for the additions, so the diagram is laid out again.
+    if rearranged_and_other:
         definitions = read(etree.tostring(root), "", limits)
         replace_layout(root, draw(definitions, read_scene(root, definitions)))
     else:
@@ -198,13 +206,14 @@ def _update_flow_references(merged_parts: Mapping[str, etree._Element]) -> None:
 def _update_lane_references(
     merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts
 ) -> None:
+    """List each step in its lanes. Our side decides if it added the step or changed its lanes."""
     base_lanes = base.lanes()
-    my_lanes = our_side.lanes()
+    our_lanes = our_side.lanes()
     their_lanes = their_side.lanes()
     steps: dict[str, list[str]] = {}
     for key in merged_parts:
-        moved = key in our_side and (my_lanes.get(key) != base_lanes.get(key) or key not in their_side)
-        for lane in (my_lanes if moved else their_lanes).get(key, ()):
+        moved = key in our_side and (our_lanes.get(key) != base_lanes.get(key) or key not in their_side)
+        for lane in (our_lanes if moved else their_lanes).get(key, ()):
             steps.setdefault(lane, []).append(key)
     for key, xml in merged_parts.items():
         if xml.tag == v.LANE:

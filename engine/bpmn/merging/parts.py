@@ -36,7 +36,7 @@ _DEFAULT_VALUES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class DiagramPart:
-    """A step, flow, lane, pool, note, message or shape. `content_of` is its normalised XML without child parts."""
+    """A step, flow, lane, pool, note, message or shape. `content` is its normalised XML without child parts."""
 
     xml: etree._Element
     parent: str
@@ -89,14 +89,14 @@ class Parts(dict[str, DiagramPart]):
         return lanes_by_step
 
     def _read(self, container: etree._Element, parent: str) -> None:
-        after = ""
+        previous_key = ""
         for xml in child_parts(container):
             key = _part_key(xml, parent)
             while key in self:  # validation reports the duplicate ID; both parts are kept here
                 key += "+"
-            self[key] = DiagramPart(xml, parent, after, repr((parent, _normalize_content(xml))))
+            self[key] = DiagramPart(xml, parent, previous_key, repr((parent, _normalize_content(xml))))
             self._read(xml, key)
-            after = key
+            previous_key = key
 
 
 def child_parts(container: etree._Element) -> list[etree._Element]:
@@ -151,6 +151,7 @@ def _normalize_content(xml: etree._Element) -> tuple[object, ...]:
     )
     children = [child for child in xml.iterchildren("*") if child.tag not in LISTINGS and not _is_part(child, xml)]
     child_contents = (_normalize_content(child) for child in sorted(children, key=lambda child: str(child.tag)))
+    # An `extensionElements` without children counts as absent.
     non_empty = [content for content in child_contents if content[0] != v.EXTENSION_ELEMENTS or content[-1]]
     return xml.tag, attributes, (xml.text or "").strip(), non_empty
 

@@ -1,4 +1,8 @@
-"""Draws a merged diagram after one side has rearranged it, when the coordinates of the two sides cannot be mixed."""
+"""Draws a merged diagram after one side has rearranged it.
+
+A side is one of the two edited copies in a three-way merge. After a rearrangement their coordinates cannot be mixed, so
+one side's layout is kept and the other side's new shapes are inserted into it.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,7 @@ from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
 from engine.bpmn.layout.lane_changes import add_lane
 from engine.bpmn.merging.parts import Parts
 
+# Up to this many different offsets never count as a rearrangement.
 _SHIFT_THRESHOLD: Final = 4
 
 
@@ -27,29 +32,30 @@ def is_rearranged(base: Parts, side: Parts) -> bool:
 
 
 def adopt_layout(
-    root: etree._Element, merged_parts: Mapping[str, etree._Element], layout: Parts, edited: Parts
+    root: etree._Element, merged_parts: Mapping[str, etree._Element], layout_side: Parts, other_side: Parts
 ) -> bool:
     """Give the merged file one side's layout, and place the other side's additions in it. Return whether they fit."""
     planes = list(root.iter(PLANE))
-    layout_planes = list(layout.root.iter(PLANE))
+    layout_planes = list(layout_side.root.iter(PLANE))
     if len(planes) != 1 or len(layout_planes) != 1:
         return False
     for key, xml in merged_parts.items():
-        if xml.tag in (SHAPE, EDGE) and key in layout:
-            xml[:] = [deepcopy(child) for child in layout[key].xml]
-            for side in (edited, layout):  # colours are attributes
+        if xml.tag in (SHAPE, EDGE) and key in layout_side:
+            xml[:] = [deepcopy(child) for child in layout_side[key].xml]
+            for side in (other_side, layout_side):  # colours are attributes
                 for name, value in side[key].xml.items() if key in side else ():
                     xml.set(name, value)
-    drawn = DiagramPlane.of(planes[0], root)
-    original = DiagramPlane.of(layout_planes[0], layout.root).board
-    board = drawn.board
+    merged_plane = DiagramPlane.of(planes[0], root)
+    layout_board = DiagramPlane.of(layout_planes[0], layout_side.root).board
+    board = merged_plane.board
     shapes = board.drawing.shapes
     flows = board.ends
-    if any(shape.kind == "lane" and key not in shapes for key, shape in original.drawing.shapes.items()):
+    # The layout cannot be used if the merge removed one of its lanes.
+    if any(shape.kind == "lane" and key not in shapes for key, shape in layout_board.drawing.shapes.items()):
         return False
-    board.drawing.edges = {key: line for key, line in original.drawing.edges.items() if key in flows}
-    board.ends = {key: ends for key, ends in original.ends.items() if key in flows}
-    added = {key: shapes.pop(key) for key in list(shapes) if key not in original.drawing.shapes}
+    board.drawing.edges = {key: line for key, line in layout_board.drawing.edges.items() if key in flows}
+    board.ends = {key: ends for key, ends in layout_board.ends.items() if key in flows}
+    added = {key: shapes.pop(key) for key in list(shapes) if key not in layout_board.drawing.shapes}
     for lane in reversed(list(root.iter(v.LANE))):
         below = next((sibling.get("id", "") for sibling in lane.itersiblings(v.LANE)), "")
         if below in shapes and added.pop(lane.get("id", ""), None) is not None:
@@ -61,7 +67,7 @@ def adopt_layout(
     }
     if not place_additions(board, added, flows, lanes):
         return False
-    drawn.write()
+    merged_plane.write()
     return True
 
 

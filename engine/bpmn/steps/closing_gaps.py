@@ -14,16 +14,16 @@ def close_gaps(document: BpmnDocument) -> None:
     original = document.original()
     planes = {plane.get("id"): DiagramPlane.of(plane, original).board for plane in original.iter(PLANE)}
     for plane in document.root.iter(PLANE):
-        drawn = DiagramPlane.of(plane, document.root)
-        old = planes.get(plane.get("id"), drawn.board)
-        board = drawn.board
+        diagram_plane = DiagramPlane.of(plane, document.root)
+        original_board = planes.get(plane.get("id"), diagram_plane.board)
+        board = diagram_plane.board
         for flow, ends in list(board.ends.items()):
-            if ends != old.ends.get(flow):
+            if ends != original_board.ends.get(flow):
                 board.connect(flow, *ends)
-        removed = old.drawing.shapes.keys() - board.drawing.shapes.keys()
+        removed = original_board.drawing.shapes.keys() - board.drawing.shapes.keys()
         if removed:
-            close_column(board, min(old.drawing.shapes[name].middle[0] for name in removed))
-        drawn.write()
+            close_column(board, min(original_board.drawing.shapes[name].middle[0] for name in removed))
+        diagram_plane.write()
     for lane in sorted({step.lane for step in steps_in(original)} - {step.lane for step in steps_in(document.root)}):
         if not remove_empty_lane(document, lane):
             document.lay_out()

@@ -57,6 +57,7 @@ class BpmnDocument:
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
             name_flows(self.root, read(data, file, limits))
         has_flow_refs = next(self.root.iter(INCOMING, OUTGOING), None) is not None
+        # Whether steps list their flows in `incoming` and `outgoing` children, which BPMN makes optional.
         self._lists_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
 
     def written(self) -> bytes:
@@ -80,9 +81,9 @@ class BpmnDocument:
         """Return a sequence flow by its id."""
         return next((xml for xml in self.root.iter(SEQUENCE_FLOW) if xml.get("id") == flow_id), None)
 
-    def flows(self, end: str, step: str) -> list[etree._Element]:
+    def flows(self, end_attribute: str, step: str) -> list[etree._Element]:
         """Return the flows that leave a step (`sourceRef`) or lead to it (`targetRef`)."""
-        return [xml for xml in self.root.iter(SEQUENCE_FLOW) if reference(xml.get(end)) == step]
+        return [xml for xml in self.root.iter(SEQUENCE_FLOW) if reference(xml.get(end_attribute)) == step]
 
     def generate_id(self, stem: str) -> str:
         """Return an id that the file does not have, and that no earlier state of it is likely to have had."""
@@ -98,13 +99,14 @@ class BpmnDocument:
         """Write a new flow between two steps, and return its id."""
         parent = source.getparent()
         assert parent is not None
-        name = self.generate_id("way")
+        # "way" is the prefix of the IDs of generated sequence flows.
+        flow_id = self.generate_id("way")
         start = str(source.get("id"))
-        flow = etree.Element(SEQUENCE_FLOW, {"id": name, "sourceRef": start, "targetRef": target})
+        flow = etree.Element(SEQUENCE_FLOW, {"id": flow_id, "sourceRef": start, "targetRef": target})
         after = next(parent.iterchildren(SEQUENCE_FLOW, reversed=True), source)
         insert_element(parent, flow, parent.index(after) + 1)
         self.list_flow(flow)
-        return name
+        return flow_id
 
     def list_flow(self, flow: etree._Element) -> None:
         """Add a flow to its steps' outgoing and incoming lists, if the file uses such lists."""
@@ -121,9 +123,9 @@ class BpmnDocument:
         flow.set("targetRef", target)
         self._add_flow_reference(target, INCOMING, flow_id)
 
-    def purge(self, names: Iterable[str]) -> set[str]:
+    def purge(self, element_ids: Iterable[str]) -> set[str]:
         """Remove elements with their flows, shapes, references and boundary events. Return the removed IDs."""
-        removed_ids = set(names)
+        removed_ids = set(element_ids)
         removed_any = True
         while removed_any:
             dependents = [xml for xml in self.root.iterdescendants("*") if _must_be_removed(xml, removed_ids)]

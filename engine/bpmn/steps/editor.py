@@ -1,4 +1,9 @@
-"""Edits a diagram one step at a time, keeping the flow connected and the drawing legible."""
+"""Edits a diagram one step at a time, keeping the flow connected and the drawing legible.
+
+A step is an activity, event or gateway. In the public names, a `way` is a sequence flow and a `piece` is a process
+fragment. Each edit changes the XML and then tries to adjust the existing drawing, in which a block is a group of shapes
+that is placed as a unit. If the edit does not fit, the whole diagram is laid out again.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,7 @@ from engine.bpmn.xml_editing import insert_element, remove_element
 from engine.errors import ChangeRefused
 
 _DEFAULT_LIMITS: Final = Limits()
+# The name of a step's message and its correlation key.
 _MESSAGE_SETTINGS: Final = ("message", "key")
 _END_EVENT_FRAGMENT: Final = (
     f'<bpmn:definitions xmlns:bpmn="{BPMN}"><bpmn:process id="piece"><bpmn:startEvent id="start" />'
@@ -135,7 +141,7 @@ class DiagramSteps:
         source_id = str(source.get("id"))
         parent = source.getparent()
         assert parent is not None  # a flow node is in a process
-        drawn = DiagramPlane.containing(self._document.root, source_id)
+        plane = DiagramPlane.containing(self._document.root, source_id)
         position = parent.index(source) + 1
         for part in reversed((*fragment.steps, *fragment.flows)):
             insert_element(parent, part, position)
@@ -145,9 +151,9 @@ class DiagramSteps:
         if name:
             self.rename(fragment.block.entry, name)
         fits = self._connect_block(
-            drawn, fragment.block, fragment.block.entry, behind=source, on=flow, onward=fragment.onward, lane=lane
+            plane, fragment.block, fragment.block.entry, behind=source, on=flow, onward=fragment.onward, lane=lane
         )
-        self._save_drawing(drawn, fits=fits)
+        self._save_drawing(plane, fits=fits)
         if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in fragment.steps], lane, joining):
             self.lay_out()
         self._redirect_flows(joining, fragment.block.entry)
@@ -185,22 +191,22 @@ class DiagramSteps:
             _refuse("apart")
         if len(outgoing) > 1:
             _refuse("several")
-        drawn = DiagramPlane.containing(self._document.root, step)
-        block = drawn.board.block_of(step, moved_ids) if drawn is not None else None
+        plane = DiagramPlane.containing(self._document.root, step)
+        block = plane.board.block_of(step, moved_ids) if plane is not None else None
         attached_flow_ids = {str(step_flow.get("id")) for step_flow in (*incoming, *outgoing)}
-        external_edges = {} if drawn is None else drawn.board.external_edges(moved_ids, attached_flow_ids)
-        fits = self._bypass_step(step, drawn, moved_ids)
+        external_edges = {} if plane is None else plane.board.external_edges(moved_ids, attached_flow_ids)
+        fits = self._bypass_step(step, plane, moved_ids)
         self._copy_lanes(str(source.get("id")), [step])
         if flow is None:
             self._document.purge(str(step_flow.get("id")) for step_flow in outgoing)
-        onward = next((step_flow for step_flow in outgoing if step_flow.getparent() is not None), None)
-        fits = self._connect_block(drawn, block, step, behind=source, on=flow, onward=onward) and fits
+        exit_flow = next((step_flow for step_flow in outgoing if step_flow.getparent() is not None), None)
+        fits = self._connect_block(plane, block, step, behind=source, on=flow, onward=exit_flow) and fits
         fits = (
             fits
-            and drawn is not None
-            and all(drawn.board.connect(flow_id, *ends) for flow_id, ends in external_edges.items())
+            and plane is not None
+            and all(plane.board.connect(flow_id, *ends) for flow_id, ends in external_edges.items())
         )
-        self._save_drawing(drawn, fits=fits)
+        self._save_drawing(plane, fits=fits)
 
     def remove(self, step: str) -> None:
         """Remove a step and its boundary events, and connect its predecessors to its successor."""
@@ -210,17 +216,17 @@ class DiagramSteps:
             _refuse("start")
         if len(self._flows_of(step)[1]) > 1:
             _refuse("several")
-        drawn = DiagramPlane.containing(self._document.root, step)
-        fits = self._bypass_step(step, drawn, self._ids_with_attachments(xml))
+        plane = DiagramPlane.containing(self._document.root, step)
+        fits = self._bypass_step(step, plane, self._ids_with_attachments(xml))
         self._document.purge({step})
-        self._save_drawing(drawn, fits=fits)
+        self._save_drawing(plane, fits=fits)
 
     def connect(self, source: str, target: str) -> str:
         """Add a sequence flow between two steps and return its ID."""
         self._check_new_flow(source, target)
-        drawn = DiagramPlane.containing(self._document.root, source)
+        plane = DiagramPlane.containing(self._document.root, source)
         flow_id = self._document.add_flow(self._require_step(source), target)
-        self._save_drawing(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
+        self._save_drawing(plane, fits=plane is not None and plane.board.connect(flow_id, source, target))
         return flow_id
 
     def attach(self, step: str, event: EventKind, *, interrupts: bool, target: str = "") -> str:
@@ -251,10 +257,10 @@ class DiagramSteps:
         if event is EventKind.TIMER:
             insert_element(definition, etree.Element(bpmn("timeDuration"))).text = "P7D"
         self._copy_lanes(step, [event_id])
-        drawn = DiagramPlane.containing(self._document.root, step)
-        if drawn is not None:
-            drawn.board.attach_boundary_event(event_id, step)
-            drawn.write()
+        plane = DiagramPlane.containing(self._document.root, step)
+        if plane is not None:
+            plane.board.attach_boundary_event(event_id, step)
+            plane.write()
         if target:
             self.connect(event_id, target)
         else:
@@ -331,10 +337,10 @@ class DiagramSteps:
     def _redirect_flows(self, flow_ids: Iterable[str], target: str) -> None:
         for flow_id in flow_ids:
             flow = self._require_flow(flow_id)
-            drawn = DiagramPlane.containing(self._document.root, target)
+            plane = DiagramPlane.containing(self._document.root, target)
             self._document.redirect_flow(flow, target)
             source = reference(flow.get("sourceRef"))
-            self._save_drawing(drawn, fits=drawn is not None and drawn.board.connect(flow_id, source, target))
+            self._save_drawing(plane, fits=plane is not None and plane.board.connect(flow_id, source, target))
 
     def _resolve_insertion_point(self, place: str) -> tuple[etree._Element, etree._Element | None]:
         """Return the step to insert after, and the flow to insert into if `place` is a flow."""
@@ -370,7 +376,7 @@ class DiagramSteps:
                 assert lane is not None
                 insert_element(lane, etree.Element(FLOW_NODE_REF), lane.index(xml) + 1).text = step
 
-    def _bypass_step(self, step: str, drawn: DiagramPlane | None, names: set[str]) -> bool:
+    def _bypass_step(self, step: str, plane: DiagramPlane | None, shape_ids: set[str]) -> bool:
         """Redirect a step's incoming flows to its successor. Return whether the drawing could be updated."""
         incoming, outgoing = self._flows_of(step)
         target = reference(outgoing[0].get("targetRef")) if outgoing else ""
@@ -378,14 +384,14 @@ class DiagramSteps:
         for flow in redirected:
             self._document.redirect_flow(flow, target)
         self._document.purge({str(flow.get("id")) for flow in incoming if flow not in redirected})
-        onward = str(outgoing[0].get("id")) if outgoing else ""
-        return drawn is not None and drawn.board.remove_shapes(
-            names, [str(flow.get("id")) for flow in redirected], onward
+        exit_flow_id = str(outgoing[0].get("id")) if outgoing else ""
+        return plane is not None and plane.board.remove_shapes(
+            shape_ids, [str(flow.get("id")) for flow in redirected], exit_flow_id
         )
 
     def _connect_block(
         self,
-        drawn: DiagramPlane | None,
+        plane: DiagramPlane | None,
         block: LayoutBlock | None,
         entry: str,
         *,
@@ -394,8 +400,11 @@ class DiagramSteps:
         onward: etree._Element | None,
         lane: str = "",
     ) -> bool:
-        """Connect a block after the step `behind`, or into the flow `on`. Return whether it fits the drawing."""
-        board = drawn.board if drawn is not None else None
+        """Connect a block after `after_step`, or into `into_flow`. Return whether it fits the drawing.
+
+        `entry` is the ID of the block's first step. `exit_flow` is the block's outgoing flow, if it already has one.
+        """
+        board = plane.board if plane is not None else None
         if on is None:
             flow_id = self._document.add_flow(behind, entry)
             return board is not None and block is not None and board.put_after(str(behind.get("id")), block, flow_id)
@@ -409,10 +418,10 @@ class DiagramSteps:
         place_block = put_in_column if lane else Board.insert_on_flow
         return board is not None and block is not None and place_block(board, str(on.get("id")), block, onward_id)
 
-    def _save_drawing(self, drawn: DiagramPlane | None, *, fits: bool) -> None:
+    def _save_drawing(self, plane: DiagramPlane | None, *, fits: bool) -> None:
         """Write the edited drawing, or recompute the layout if there is no drawing or the edit does not fit."""
-        if drawn is not None and fits:
-            drawn.write()
+        if plane is not None and fits:
+            plane.write()
         else:
             self._document.lay_out()
 

@@ -33,6 +33,7 @@ class Fragment:
 
     steps: tuple[etree._Element, ...]
     flows: tuple[etree._Element, ...]
+    # The shapes and edges of the fragment.
     block: LayoutBlock
     onward: etree._Element | None
 
@@ -71,8 +72,8 @@ def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
     flows = [] if process is None else list(process.iterchildren(SEQUENCE_FLOW))
     starts = [xml.get("id") for xml in steps if xml.tag == _START]
     start_flows = [flow for flow in flows if flow.get("sourceRef") in starts]
-    onward = [flow for flow in flows if flow.get("targetRef") == _NEXT]
-    if process is None or len(starts) != 1 or len(start_flows) != 1 or len(onward) > 1:
+    exit_flows = [flow for flow in flows if flow.get("targetRef") == _NEXT]
+    if process is None or len(starts) != 1 or len(start_flows) != 1 or len(exit_flows) > 1:
         raise ValueError("Expected a piece that begins by one way and leads on by one, but it differs.")
     steps = [xml for xml in steps if xml.tag != _START]
     flows = [flow for flow in flows if flow is not start_flows[0]]
@@ -88,5 +89,5 @@ def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
     edges = {new_ids[name]: points for name, points in drawing.edges.items() if new_ids.get(name) in inserted_ids}
     entry = str(start_flows[0].get("targetRef"))
     return Fragment(
-        tuple(steps), tuple(flows), LayoutBlock(Drawing("", shapes, edges), entry, entry), next(iter(onward), None)
+        tuple(steps), tuple(flows), LayoutBlock(Drawing("", shapes, edges), entry, entry), next(iter(exit_flows), None)
     )

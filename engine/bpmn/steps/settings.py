@@ -36,6 +36,8 @@ _SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
     "result": ("calledDecision", "resultVariable"),
 }
 """Extension element and attribute by the name of a setting."""
+# `law` is the step's legal basis and `ladder` its escalation policy for reminders. `at="due"` makes a boundary timer
+# follow the due date of its task.
 _ATTRIBUTES: Final = {"law": saanphaen("legalBasis"), "ladder": saanphaen("ladder"), "at": saanphaen("at")}
 _AD_HOC: Final = bpmn("adHocSubProcess")
 _CONDITIONS: Final[Mapping[str, Mapping[str, str]]] = {
@@ -75,7 +77,11 @@ def settings_of(step: etree._Element) -> dict[str, str]:
 
 
 def conditions_of(step: etree._Element) -> tuple[str, ...]:
-    """Return which conditions a step can have: `condition` of an event, `until` and `again` of loops."""
+    """Return the names of the condition settings that a step can have.
+
+    `condition` triggers a conditional event, `until` completes a multi-instance activity or an ad-hoc sub-process, and
+    `again` repeats a standard loop.
+    """
     return tuple(name for name in _CONDITIONS if _locate_condition(step, name) is not None)
 
 
@@ -97,8 +103,8 @@ def write_setting(step: etree._Element, name: str, value: str) -> None:
         _write_extension(step, *_SETTINGS[name], value)
 
 
-def map_result_variable(step: etree._Element, name: str, before: str = "") -> None:
-    """Add an output mapping for a result variable, or rename the mapping of its old name `before`.
+def map_result_variable(step: etree._Element, name: str, old_name: str = "") -> None:
+    """Add an output mapping for a result variable, or rename the mapping that it has under `old_name`.
 
     A step without output mappings needs none, because all its results are visible to later steps.
     """
@@ -107,7 +113,7 @@ def map_result_variable(step: etree._Element, name: str, before: str = "") -> No
     if mappings is None or not outputs or any(output.get("target") == name for output in outputs):
         return
     old_outputs = (
-        output for output in outputs if (output.get("source"), output.get("target")) == (f"={before}", before)
+        output for output in outputs if (output.get("source"), output.get("target")) == (f"={old_name}", old_name)
     )
     result_output = next(old_outputs, None)
     result_output = insert_element(mappings, etree.Element(zeebe("output"))) if result_output is None else result_output

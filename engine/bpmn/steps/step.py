@@ -63,7 +63,7 @@ def steps_in(root: etree._Element) -> tuple[Step, ...]:
     for flow in root.iter(SEQUENCE_FLOW):
         flows_by_source.setdefault(reference(flow.get("sourceRef")), []).append(flow)
     lanes = (lane for process in root.iterchildren(PROCESS) for lane in inner_lanes(process))
-    lane_of = {
+    lane_by_step = {
         text_of(xml): lane.get("name") or str(lane.get("id")) for lane in lanes for xml in lane.iter(FLOW_NODE_REF)
     }
     steps: list[Step] = []
@@ -71,7 +71,7 @@ def steps_in(root: etree._Element) -> tuple[Step, ...]:
     while waiting:
         xml, depth = waiting.pop()
         if xml.tag != PROCESS:
-            steps.append(_read_step(xml, depth - 1, flows_by_source.get(str(xml.get("id")), ()), lane_of))
+            steps.append(_read_step(xml, depth - 1, flows_by_source.get(str(xml.get("id")), ()), lane_by_step))
         children = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
         waiting += [(child, depth + 1) for child in reversed(_sort_in_flow_order(children, flows_by_source))]
     return tuple(steps)
@@ -101,7 +101,9 @@ def inner_lanes(process: etree._Element) -> list[etree._Element]:
     return [lane for lane in lanes if next(lane.iterdescendants(LANE), None) is None]
 
 
-def _read_step(xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
+def _read_step(
+    xml: etree._Element, depth: int, flows: Iterable[etree._Element], lane_by_step: Mapping[str, str]
+) -> Step:
     parent = xml.getparent()
     event = next((kind for tag, kind in EVENT_DEFINITIONS.items() if xml.find(tag) is not None), EventKind.NONE)
     default = xml.get("default")
@@ -116,7 +118,7 @@ def _read_step(xml: etree._Element, depth: int, flows: Iterable[etree._Element],
         settings=settings_of(xml) | message_settings(xml),
         ways=tuple(_read_flow(flow, default) for flow in flows),
         asks=conditions_of(xml),
-        lane=lane_of.get(str(xml.get("id")), ""),
+        lane=lane_by_step.get(str(xml.get("id")), ""),
     )
 
 
@@ -146,6 +148,7 @@ def _sort_in_flow_order(
         targets = [reference(flow.get("targetRef")) for flow in flows_by_source.get(name, ())]
         successors[name] = [target for target in targets if target in nodes_by_id] + successors[name]
         with_predecessor |= {target for target in successors[name] if target != name}
+    # The order is the reverse post-order of a depth-first search.
     post_order: list[str] = []
     seen: set[str] = set()
     for root in (*reversed([name for name in nodes_by_id if name not in with_predecessor]), *nodes_by_id):
@@ -154,12 +157,12 @@ def _sort_in_flow_order(
         seen.add(root)
         stack: list[tuple[str, Iterator[str]]] = [(root, reversed(successors[root]))]
         while stack:
-            name, rest = stack[-1]
-            following = next(rest, None)
-            if following is None:
+            name, remaining_successors = stack[-1]
+            successor = next(remaining_successors, None)
+            if successor is None:
                 post_order.append(name)
                 stack.pop()
-            elif following not in seen:
-                seen.add(following)
-                stack.append((following, reversed(successors[following])))
+            elif successor not in seen:
+                seen.add(successor)
+                stack.append((successor, reversed(successors[successor])))
     return [nodes_by_id[name] for name in reversed(post_order)]
