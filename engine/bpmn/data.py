@@ -230,9 +230,9 @@ def _has_conflicting_collection(
     """Return whether the standard loop data and this engine's setting name different collections."""
     if multi_instance.input_collection is None or not loop.collection:
         return False
-    standard_collection = _apply_loop_data(replace(multi_instance, input_collection=None), loop, associations, data)[
-        0
-    ].input_collection
+    without_collection = replace(multi_instance, input_collection=None)
+    standard_settings, _ = _apply_loop_data(without_collection, loop, associations, data)
+    standard_collection = standard_settings.input_collection
     return (
         standard_collection is not None
         and standard_collection.text.strip() != multi_instance.input_collection.text.strip()

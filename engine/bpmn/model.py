@@ -122,7 +122,7 @@ class EventDefinition:
     condition: Expression | None = None
     code_variable: str | None = None  #: The variable that receives the caught error or escalation code.
     message_variable: str | None = None  #: The variable that receives the caught error's message.
-    any_code: bool = False
+    any_code: bool = False  #: The file has no code, so an ID is used. Other codes are caught as a fallback.
     sources: tuple[str, ...] = ()  #: For a link event, the IDs of the sources that the file declares.
 
 

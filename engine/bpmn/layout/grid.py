@@ -273,7 +273,7 @@ class _Columns:
 def _preferred_row(cell: _Cell, predecessors: Iterable[_Cell], is_below: bool) -> float:  # noqa: FBT001
     """Return the topmost row of a cell's predecessors in its lane, or the next row if `is_below`."""
     rows = [predecessor.row for predecessor in predecessors if predecessor.lane == cell.lane]
-    return float(min(rows, default=0) + is_below)
+    return float(min(rows, default=0) + (1 if is_below else 0))
 
 
 def straightened(points: Sequence[Point]) -> list[Point]:
