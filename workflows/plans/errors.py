@@ -1,4 +1,8 @@
-"""The errors that the plans package raises."""
+"""The errors that the plans package raises.
+
+The first line of each docstring is the error's default message. An edition is a version of a plan, a body is a
+committee or official who decides on it, and an observation is a body's remark for the planners to answer.
+"""
 
 from __future__ import annotations
 

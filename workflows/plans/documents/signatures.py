@@ -1,4 +1,8 @@
-"""Reads online signatures, for the documents that certify them with the office seal."""
+"""Reads online signatures, for the documents that certify them with the office seal.
+
+The office seal is the installation's digital signature on a PDF. It states who signed an edition (version) of a plan,
+when, and in which position (`capacity`).
+"""
 
 from __future__ import annotations
 

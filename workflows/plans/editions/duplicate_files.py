@@ -1,4 +1,7 @@
-"""Finds files in a draft that may have been meant to replace each other, before the draft is sealed."""
+"""Finds files in a draft that may have been meant to replace each other.
+
+A draft is the editable edition (version) of a plan. These checks run before it is sealed, which makes it read-only.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Derives the status of an edition from its decisions, distinguishing signatures, resolutions and returns."""
+"""Derives the status of an edition from its decisions, distinguishing signatures, resolutions and returns.
+
+An edition is a numbered version of a plan (`Document`). A body is a committee or official who decides on it, and may
+return it to the planners for changes.
+"""
 
 from __future__ import annotations
 

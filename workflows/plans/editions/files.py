@@ -1,4 +1,9 @@
-"""Adds, removes and finds the files of a plan. A file belongs to one edition or to the plan as a whole."""
+"""Adds, removes and finds the files of a plan.
+
+A file belongs to one edition (version) or to the plan as a whole, and its role says what it is, such as the plan book
+or minutes. Submitting the plan to a deciding body seals its files, which means that they can no longer change. A
+`copied` file is one that a new draft inherited from the previous edition.
+"""
 
 from __future__ import annotations
 
@@ -59,6 +64,7 @@ def add_file(
     sealed_files = [
         existing for existing in same_name_files if edition is None and was_submitted_with_plan(session, existing)
     ]
+    # Of the sealed files, only the newest still counts, so only that one can be a duplicate.
     identical_files = (
         existing
         for existing in same_name_files
@@ -169,6 +175,7 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
         select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id),
         select(func.max(Sending.at)).where(Sending.document_id == document.id),
         select(func.max(Decision.at)).where(Decision.document_id == document.id, Decision.edition_number.is_not(None)),
+        # Completing the step that invites people to a consultation also seals the files.
         select(func.max(PlanStep.done_at)).where(
             PlanStep.document_id == document.id, PlanStep.element_id == INVITING, PlanStep.state == StepState.DONE
         ),

@@ -1,4 +1,8 @@
-"""Hooks for the generated files of an edition, which a higher-level package writes when the edition is sealed."""
+"""Hooks for the generated files of an edition, which a higher-level package writes when the edition is sealed.
+
+An edition is a version of a plan, and sealing makes it read-only. The application generates the files whose role is in
+`WRITTEN`, and users upload all others.
+"""
 
 from __future__ import annotations
 
@@ -42,10 +46,10 @@ def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime
 
 def generated_file_errors(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
     """Yield the errors that prevent the generated files among `files` from passing a step."""
-    examiners = FILE_EXAMINERS.find() or {}
+    validators = FILE_EXAMINERS.find() or {}
     for file in files:
-        if file.role in examiners:
-            yield from examiners[file.role](session, file, step)
+        if file.role in validators:
+            yield from validators[file.role](session, file, step)
 
 
 def write_generated_files(session: Session, files: Iterable[PlanFile]) -> None:

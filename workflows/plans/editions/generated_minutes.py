@@ -31,6 +31,7 @@ class CommitteeMeeting:
     document_id: int
     task_id: str
     edition: int | None
+    # Whether the meeting has been convened.
     is_called: bool
     has_final_minutes: bool
 

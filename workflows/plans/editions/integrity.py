@@ -1,4 +1,7 @@
-"""Prevents the approval of an edition whose content has changed since it was sealed."""
+"""Prevents the approval of an edition whose content has changed since it was sealed.
+
+An edition is a version of a plan. Sealing makes it read-only and records the hash of its content, called its seal.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +33,7 @@ def ensure_screened_edition_intact(session: Session, task: Task, outcome: str | 
 
     This needs the open task, because its completion event does not name the plan.
     """
+    # The variable "arrival" marks a task that screens one plan submitted for national review.
     if outcome in CONSENTING and "arrival" in task.variables:
         for key, number in editions_for_task(session, task).items():
             ensure_intact(session, get_document(session, key), number)

@@ -1,4 +1,9 @@
-"""The lifecycle of plans and editions: opening, adding an edition, sealing, submitting and announcing."""
+"""The lifecycle of plans and editions: opening, adding an edition, sealing, submitting and announcing.
+
+A `Document` is the plan of one province or cluster (its unit) in one planning cycle. An edition is a numbered version
+of its files, which is editable until it is sealed. A plan "has content" if it is written in the application, and does
+not consist only of uploaded files.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +63,7 @@ def find_document(session: Session, plan_key: str) -> Document | None:
 
 def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Document]:
     """Return plans by their keys, with one statement. Keys that identify no plan are skipped."""
+    # Only plan keys contain a slash, so the business keys of other processes need no query.
     rows = _with_cycles(session, [key for key in plan_keys if "/" in key])
     with_content = session.info.setdefault(_WITH_CONTENT, {})
     for key in plan_keys:
@@ -124,6 +130,7 @@ def open_document(session: Session, document: Document, *, instance_id: str, now
     """Link a plan to its process instance and mark it as being drafted."""
     document.process_instance_id = int(instance_id)
     document.opened_at = now
+    # Record that the unit now works in this installation.
     adopt(session, document.unit, now)
     document.state = DocumentState.DRAFTING
     session.flush()
@@ -194,6 +201,7 @@ def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.d
         changed_at=now,
         created_at=now,
         created_by=actor.id,
+        # The position in which the user acts.
         capacity=actor.capacity,
     )
     session.add(edition)
@@ -288,5 +296,6 @@ def announce(session: Session, document: Document, announcement: object) -> None
     document.state = DocumentState.ANNOUNCED
     document.announced_on = day(values, "date")
     document.url = text(values, "url") or None
+    # eMENSCR is the national system for monitoring government plans.
     document.emenscr_code = text(values, "emenscr") or None
     session.flush()

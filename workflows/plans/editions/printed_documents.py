@@ -1,4 +1,8 @@
-"""Hooks for the documents that a higher-level package generates from the content of a sealed edition."""
+"""Hooks for the documents that a higher-level package generates from the content of a sealed edition.
+
+A sealed edition is a read-only version of a plan. Its content file holds what was written in the application, and the
+plan book and the forms are generated from it. A file's role says which kind of document it is.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The files that an edition must have when a step submits it. Administrators can change the rules for each step."""
+"""The files that an edition must have when a step submits it.
+
+An edition is a version of a plan, and a file's role is its kind, such as plan book or minutes. Administrators can
+change the rules for each step. The constants identify steps of the built-in BPMN processes, by element ID or by process
+ID and element ID. Errors and approval requests call required files "enclosures".
+"""
 
 from __future__ import annotations
 
@@ -57,7 +62,7 @@ PUBLISHING: Final = (MEETING.process_id, "publish_answers")
 ANNOUNCING: Final = "announce"
 RANKING: Final = SendingStep(ACTION_PLAN, "rank")
 RESOLVING: Final = SendingStep(ACTION_PLAN, COMMITTEE)
-"""The step that seals an action plan."""
+"""The committee's resolution, which makes an annual action plan (a ranked budget request) read-only."""
 LIST_STEPS: Final = (RANKING, SendingStep(ACTION_PLAN, "correct"), RESOLVING)
 
 STEPS: Final = (
@@ -92,6 +97,7 @@ class FileRequirement:
     demand: Demand
     changed_by: str = ""
     changed_at: dt.datetime | None = None
+    # The request with which a second administrator approved the change.
     request_id: int | None = None
 
 
@@ -164,7 +170,7 @@ def change_rule(
     """Change how strictly a step requires a kind of file. Return False if the rule already has that value.
 
     Raises:
-        RuleChanged: Someone else has changed the rule from `seen` to a value other than `demand`.
+        RuleChanged: Someone else has changed the rule from `expected_demand` to a value other than `demand`.
     """
     lock_administration(session)
     enforce_two_person_rule(session, actor, "enclosures")

@@ -1,4 +1,8 @@
-"""Works out which files belong in a plan's submission package, and which are still missing."""
+"""Works out which files belong in a plan's submission package, and which are still missing.
+
+The package is what a province or cluster sends for national review: the files of one edition (version) of the plan,
+with its meeting documents and survey. A file's role says which kind of document it is.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds the editions that a task decides on, from an open task's variables or an ended task's records."""
+"""Finds the editions that a task decides on, from an open task's variables or an ended task's records.
+
+An edition is a numbered version of a plan (`Document`). A task's business key is the key of one plan or, in national
+review, the code of a planning cycle with many plans.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +33,7 @@ def editions_for_task(session: Session, task: Task) -> dict[str, int]:
         return {}
     editions: Mapping[str, int | None]
     if document is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
+        # An action plan stays a draft until the committee's resolution, so the latest edition counts.
         editions = {document.plan_key: last_number(session, document)[0] or None}
     elif task.ended_at is None:
         editions = _editions_in_variables(task, document)
@@ -56,18 +61,18 @@ def _editions_in_variables(task: Task, document: Document | None) -> Mapping[str
 
 @once_per_reading
 def _editions_in_decisions(
-    session: Session, task_id: str, key: str | None, ended_at: dt.datetime, person: str | None
+    session: Session, task_id: str, business_key: str | None, ended_at: dt.datetime, completed_by: str | None
 ) -> Mapping[str, int | None]:
     """Return the editions on which an ended task decided. An ended task no longer has variables.
 
     Decisions without a task ID are matched by time and person.
     """
-    cycle_ids = select(Cycle.id).where(Cycle.code == key)
-    same_time_and_person = (Decision.at == ended_at) & (Decision.actor == person)
+    cycle_ids = select(Cycle.id).where(Cycle.code == business_key)
+    same_time_and_person = (Decision.at == ended_at) & (Decision.actor == completed_by)
     decision_rows = session.execute(
         select(Document.plan_key, Decision.edition_number)
         .join(Decision, Decision.document_id == Document.id)
-        .where((Document.plan_key == key) | Document.cycle_id.in_(cycle_ids))
+        .where((Document.plan_key == business_key) | Document.cycle_id.in_(cycle_ids))
         .where((Decision.task_id == task_id) | (Decision.task_id.is_(None) & same_time_and_person))
         .order_by(Decision.id)
         .limit(_MAX_PLANS)

@@ -1,4 +1,8 @@
-"""Detects that a custom step returned a plan. Such a step records no decision, so the step history is used."""
+"""Detects that a custom step returned a plan to its planners for changes.
+
+A custom step is one that an administrator added to a built-in process. It records no decision, so the step history is
+used.
+"""
 
 from __future__ import annotations
 

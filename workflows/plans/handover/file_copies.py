@@ -1,4 +1,8 @@
-"""Starts a new edition with copies of the previous edition's files, which remain until they are replaced."""
+"""Starts a new edition with copies of the previous edition's files, which remain until they are replaced.
+
+An edition is a version of a plan: an editable draft at first, and sealed (read-only) once it is submitted. A revision
+is the yearly update of the plan in force, which is the one that was last approved and announced.
+"""
 
 from __future__ import annotations
 
@@ -82,7 +86,10 @@ def edition_in_force(session: Session, document: Document) -> Edition | None:
 
 
 def announced_last(session: Session, document: Document) -> Edition | None:
-    """Return the edition of the same family that the unit announced last in another cycle, if any."""
+    """Return the edition that the unit announced last in another cycle, if any.
+
+    Only plans of the same family count, such as a five-year plan and its revisions.
+    """
     current_cycle = session.get_one(Cycle, document.cycle_id)
     for earlier, cycle in reversed(plans_of_family(session, document.unit, current_cycle.kind)):
         if (

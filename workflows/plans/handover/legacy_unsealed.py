@@ -1,4 +1,8 @@
-"""Seals the editions that an earlier release submitted to a committee or signer while they were still drafts."""
+"""Seals the editions that an earlier release submitted to a committee or signer while they were still drafts.
+
+Sealing makes an edition (a version of a plan) read-only. The current release seals on submission and stores a `Sending`
+record.
+"""
 
 from __future__ import annotations
 

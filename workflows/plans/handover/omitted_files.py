@@ -56,6 +56,7 @@ def explained_files(
     missing = files_to_explain(session, document, edition)
     if text(event.variables, OMISSION_REASON):
         return missing
+    # A substantial correction goes back to consultation, so it does not reach the signer yet.
     is_consulted_again = event.element_id == CORRECTING and event.variables.get("substance_changed") is True
     if missing and (event.process_id, event.element_id) in BEFORE_SIGNATURE and not is_consulted_again:
         raise EnclosuresMissing(dict.fromkeys(missing, Demand.REASON), document.level)

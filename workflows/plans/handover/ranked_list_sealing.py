@@ -1,4 +1,8 @@
-"""The ranked list of an action plan stays a draft during the committee's meeting, and the resolution seals it."""
+"""Validates and seals the ranked list of projects in an annual action plan.
+
+The list stays an editable draft during the committee's meeting. The committee's resolution seals it, which makes it
+read-only.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,10 @@ def is_in_meeting(session: Session, document: Document) -> bool:
 
 
 def resolved_edition(session: Session, document: Document) -> int | None:
-    """Return the number of the edition that the latest resolution is about, even if it is stored later."""
+    """Return the number of the edition that the latest resolution is about.
+
+    After the meeting, this is the last sealed edition, even if a new draft has begun before the resolution is stored.
+    """
     if _meeting_state(session, document) == StepState.DONE:
         return last_submitted_number(session, document)
     session.refresh(document, with_for_update=True)

@@ -1,4 +1,9 @@
-"""Seals a submitted edition in the transaction that completes the step, and records each submission."""
+"""Seals a submitted edition in the transaction that completes the step, and records each submission.
+
+An edition is a numbered version of a plan (`Document`), and sealing makes it read-only. A `Sending` records one
+submission to a deciding body. The body may return the plan for changes, and the next `Sending` then refers to that
+decision in `answers`.
+"""
 
 from __future__ import annotations
 
@@ -166,7 +171,7 @@ def submit_signed_edition(
     for error in submission_errors(session, step, document, edition, reason=reason):
         raise error
     missing = missing_at(session, step, document, edition)
-    if document.submitted_at == now:  # otherwise it went back to the planners for lack of a plan book
+    if document.submitted_at == now:  # Otherwise the plan went back to the planners for lack of a plan book.
         _seal_and_record(
             session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing
         )
@@ -217,7 +222,9 @@ def last_submitted_number(session: Session, document: Document) -> int | None:
 
 
 def ensure_sent(session: Session, document: Document) -> None:
-    """Reject a decision on a plan that a repair moved past drafting, because its files could still change.
+    """Reject a decision on a plan that has submitted no edition, because its files could still change.
+
+    This happens when an administrator has manually moved the process past the drafting step.
 
     Raises:
         NothingSent: No edition is sealed, and none was submitted by a release that did not yet seal editions.

@@ -1,4 +1,8 @@
-"""Detects that an edition changed between the display of a task page and the submission of its form."""
+"""Detects that an edition changed between the display of a task page and the submission of its form.
+
+An edition is a version of a plan. The page carries the hashes of its files, so that nobody decides on files that they
+have not seen. `capacity` is the position in which the user acts, which determines the files that they may read.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +47,7 @@ class ShownEdition:
     edition: int
     hash: str
     plan_file_hashes: tuple[str, ...]
-    # hash of the non-content files; only for the error text
+    # The hash of the uploaded files, without the content written online. Only the error message uses it.
     non_content_hash: str = field(default="", compare=False)
 
 
@@ -129,7 +133,7 @@ def changed_since(
 ) -> ShownChanged | None:
     """Return an error that lists what has changed since a task page was shown, or None.
 
-    With `holds`, the editions are locked until the transaction ends.
+    With `lock`, the editions are locked until the transaction ends.
     """
     edition_numbers = editions_for_task(session, task)
     if not edition_numbers and sends is not None and task.business_key:

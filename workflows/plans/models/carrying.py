@@ -1,4 +1,7 @@
-"""Remarks that a plan has carried forward to a later edition."""
+"""The table of remarks that were carried forward to a later year's plan.
+
+A remark (`Observation`) is a reviewing committee's comment, which the planners must answer.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +21,11 @@ class Carrying(Base):
     # listed by remark
     observation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_observation.id"), index=True)
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed by plan
+    # A `CarriedBy` value: the event that caused it.
     why: Mapped[Txt]
+    # The explanation as free text.
     reason: Mapped[Txt]
     actor: Mapped[Txt]
+    # The position in which the actor acted.
     capacity: Mapped[Txt]
     at: Mapped[Moment]

@@ -17,6 +17,7 @@ class DataReturn(Base):
 
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    # The agency's code.
     unit: Mapped[Txt]
     role: Mapped[Txt]
     name: Mapped[Txt]
@@ -29,7 +30,10 @@ class DataReturn(Base):
 
 
 class ClusterInput(Base):
-    """A member province's input to a cluster plan. After the cut-off date it counts as an addendum."""
+    """A member province's input to the joint plan of its cluster, a group of neighbouring provinces.
+
+    Input that arrives after the cut-off date is `late`, and counts as an addendum.
+    """
 
     __tablename__ = "plan_cluster_input"
 
@@ -41,6 +45,7 @@ class ClusterInput(Base):
     received_at: Mapped[Moment]
     sent_by: Mapped[Txt]
     late: Mapped[bool]
+    # An `InputState` value.
     state: Mapped[Txt]
     comment: Mapped[Txt]
     paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper

@@ -1,4 +1,8 @@
-"""The tables for consultation rounds, invitations and attendance."""
+"""The tables for consultation rounds, invitations and attendance.
+
+In a consultation, organisations and the public comment on an edition (version) of a draft plan, at a meeting or during
+an online comment period.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ class Consultation(Base):
     meeting_date: Mapped[Day | None]
     place: Mapped[Txt]
     channel: Mapped[Txt]
+    # The number of the invitation letter.
     letter_number: Mapped[Txt]
     held_on: Mapped[Day | None]
     summary: Mapped[Txt]
@@ -64,4 +69,5 @@ class Attendance(Base):
     invitation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_invitation.id"))
     sector: Mapped[Txt]
     name: Mapped[Txt]
+    # A `Presence` value: attended, represented or absent.
     presence: Mapped[Txt]

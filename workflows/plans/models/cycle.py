@@ -19,11 +19,13 @@ class Cycle(Base):
     name: Mapped[Txt]
     fiscal_year: Mapped[int]  # Buddhist Era, as in the cycle's name
     kind: Mapped[Txt]
+    # The first and last year that the cycle's plans cover.
     plan_from: Mapped[int]
     plan_to: Mapped[int]
     state: Mapped[Txt]
     cabinet_verb: Mapped[Txt]  # the Cabinet's usual outcome; the approving body has changed over the years
     notice_days: Mapped[int]  # the notice period of the consultation meeting, in calendar days
+    # The circular is the official letter that announces the cycle's criteria to all provinces.
     circular_number: Mapped[Txt | None]
     circular_date: Mapped[Day | None]
     ending_body: Mapped[Txt]  # the body whose rejection ends a plan; others return it or pass on an opinion
@@ -45,7 +47,8 @@ class CycleUnit(Base):
     name: Mapped[Txt]
     region: Mapped[Txt]
     cluster: Mapped[Txt | None]  # a province's cluster at the time when it joined the cycle
-    joining: Mapped[int] = mapped_column(server_default="0")  # 0 from the circular; later additions count up
+    # The order of joining: 0 for the original units, and higher for those added later.
+    joining: Mapped[int] = mapped_column(server_default="0")
 
     def feeds(self, cluster: CycleUnit | None) -> bool:
         """Return whether a cluster asks this province for input. A cluster that joined the cycle later does not."""
@@ -78,8 +81,10 @@ class CycleRescheduling(Base):
     old_due: Mapped[Moment]
     new_due: Mapped[Moment]
     reason: Mapped[Txt]
+    # The reference of the official order for the change.
     order_ref: Mapped[Txt]
     actor: Mapped[Txt]
+    # The position in which the actor acted.
     capacity: Mapped[Txt]
     at: Mapped[Moment]
     withdraws: Mapped[int | None] = mapped_column(BIG)  # the ID of the rescheduling that this one undoes

@@ -1,4 +1,8 @@
-"""The tables for decisions on editions, skipped steps, and the remarks that a later edition must answer."""
+"""The tables for decisions on editions, skipped steps, and the remarks that a later edition must answer.
+
+An edition is a numbered version of a plan, and a body is a committee or official who decides on it. In all tables,
+`capacity` is the position in which the user acted.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ class Decision(Base):
     # listed by plan
     document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)
     body: Mapped[Txt]
+    # A `DecisionSubject` value, such as the plan.
     subject: Mapped[Txt]
     outcome: Mapped[Txt]
     edition_number: Mapped[int | None]

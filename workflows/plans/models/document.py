@@ -1,4 +1,8 @@
-"""The tables for plans, their editions, their files, submissions, and files withheld from partners."""
+"""The tables for plans, their editions, their files, submissions, and files withheld from partners.
+
+An edition is a version of a plan, and is sealed (made read-only) when it is submitted. Partners are outside
+organisations with limited read access. In all tables, `capacity` is the position in which the user acted.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ class Document(Base):
     id: Mapped[Key]
     cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"))
     unit: Mapped[Txt] = mapped_column(index=True)  # indexed to list a unit's plans over the years
+    # Province or cluster.
     level: Mapped[Txt]
     plan_key: Mapped[Txt] = mapped_column(unique=True)
     title: Mapped[Txt]
@@ -30,9 +35,11 @@ class Document(Base):
     opened_at: Mapped[Moment | None]
     inputs_closed_at: Mapped[Moment | None]  # a cluster's cut-off time; later input is an addendum
     submitted_at: Mapped[Moment | None]
+    # The number of the official letter that submitted the plan.
     submission_number: Mapped[Txt | None]
     announced_on: Mapped[Day | None]
     url: Mapped[Txt | None]
+    # The plan's code in eMENSCR, the national system for monitoring government plans.
     emenscr_code: Mapped[Txt | None]
 
     @property
@@ -78,7 +85,8 @@ class Sending(Base):
     element_id: Mapped[Txt]
     missing: Mapped[Txt]  # the roles of the missing files, comma-separated
     reason: Mapped[Txt]  # why the edition was submitted without those files, or unchanged after a return
-    answers: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_decision.id"))  # the preceding return
+    # The last decision that returned the plan for changes.
+    answers: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_decision.id"))
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
@@ -110,6 +118,7 @@ class PlanFile(Base):
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # listed on the plan page
     # read by edition
     edition_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_edition.id"), index=True)
+    # A `FileRole` value, such as plan book or minutes.
     role: Mapped[Txt]
     name: Mapped[Txt]
     media_type: Mapped[Txt]

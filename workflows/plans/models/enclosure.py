@@ -22,8 +22,11 @@ class RequiredFileRule(Base, FromRequest):
     id: Mapped[Key]
     process_id: Mapped[Txt]
     element_id: Mapped[Txt]
+    # A `FileRole` value, such as plan book or minutes.
     role: Mapped[Txt]
+    # A `Demand` value: required, omissible with a reason, or optional.
     demand: Mapped[Txt]
     actor: Mapped[Txt]
+    # The position in which the actor acted.
     capacity: Mapped[Txt]
     at: Mapped[Moment]

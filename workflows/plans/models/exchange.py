@@ -1,4 +1,8 @@
-"""The files that a plan has issued to other installations, and those that it has imported."""
+"""The files that a plan has issued to other installations, and those that it has imported.
+
+Each is a digitally signed PDF with an embedded data package. It holds the projects that a province offers for its
+cluster's plan, the cluster's answers, or an edition (version) of a plan reduced to what may be shared.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The tables for opinions on a draft, the groups in which they are answered, and the effects of the answers."""
+"""The tables for opinions on a draft, the groups in which they are answered, and the effects of the answers.
+
+An opinion is one comment received in a consultation on a plan. It can be held for moderation before it is admitted to
+the register of opinions that the planners must answer.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +29,10 @@ class OpinionGroup(Base):
     about: Mapped[Txt | None]  # the uid of an object of the plan
     # the answering office; empty for planners
     owner: Mapped[Txt] = mapped_column(server_default="", index=True)
+    # A `Disposition` value: the kind of answer, such as accepted or declined.
     disposition: Mapped[Txt | None]
     reason: Mapped[Txt] = mapped_column(server_default="")
+    # Whom the opinions were forwarded to.
     passed_to: Mapped[Txt] = mapped_column(server_default="")
     reply: Mapped[Txt] = mapped_column(server_default="")  # the reply from `passed_to`
     answered_at: Mapped[Moment | None]
@@ -53,13 +59,16 @@ class Opinion(Base):
     speaker: Mapped[Txt]
     on_what: Mapped[Txt]  # the subject as typed, or the name of the object commented on
     text: Mapped[Txt]
-    channel: Mapped[Txt]  # the source: before (an office's task), meeting (the minutes), site, keyed or list
+    # How it was entered: before (an office's task), meeting (minutes), site, keyed (typed) or list (imported).
+    channel: Mapped[Txt]
     given_at: Mapped[Moment]
     disposition: Mapped[Txt | None]
     reason: Mapped[Txt]
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
+    # An `OpinionChannel` value: how the speaker gave the opinion.
     way: Mapped[Txt] = mapped_column(server_default="meeting")
+    # An `OpinionState` value. "in" means admitted.
     state: Mapped[Txt] = mapped_column(server_default="in")
     edition: Mapped[int | None]  # the number of the edition commented on
     about: Mapped[Txt | None]  # the uid of an object of that edition
@@ -70,7 +79,7 @@ class Opinion(Base):
     once: Mapped[Txt | None]  # the idempotency key of a form submission or an imported row
     # codes of the reasons for holding, space-separated
     held_for: Mapped[Txt] = mapped_column(server_default="")
-    # shared by the opinions of one flood; not an IP address
+    # Shared by the opinions of one flood of submissions. It is not an IP address.
     burst: Mapped[Txt] = mapped_column(server_default="")
     ground: Mapped[Txt] = mapped_column(server_default="")  # the code of the reason for withholding
     ground_note: Mapped[Txt] = mapped_column(server_default="")
@@ -87,6 +96,7 @@ class Effect(Base):
 
     id: Mapped[Key]
     group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # listed by group
+    # An `EffectKind` value, which determines which of the following columns apply.
     kind: Mapped[Txt]
     uid: Mapped[Txt | None]
     year: Mapped[int | None]

@@ -1,4 +1,9 @@
-"""Work that happened on paper and was recorded here, and which signers allow wet signatures."""
+"""Work that happened on paper and was recorded here, and which signers allow wet (ink) signatures.
+
+An external unit is a province or cluster that does not work in this installation. It sends letters or sealed files,
+which are digitally signed PDFs with embedded data. A unit's adoption date is the day on which it began to use the
+application.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +48,7 @@ class PaperRecord(Base):
     dated: Mapped[Day]  # when the event happened, as opposed to when it was entered
     scan_id: Mapped[int | None] = mapped_column(BIG, ForeignKey(ApprovalFile.id))
     recorded_by: Mapped[Txt]
+    # The position in which the recording user acted.
     capacity: Mapped[Txt]
     confirmed_by: Mapped[Txt | None]  # None for an agency's reply, which needs no second person
     entered_at: Mapped[Moment]

@@ -25,6 +25,7 @@ class FileRead(Base):
     name: Mapped[Txt]
     sha256: Mapped[Txt]
     person_id: Mapped[Txt]
+    # The position in which the reader acted.
     capacity: Mapped[Txt]
     way: Mapped[Txt]  # "saved" (downloaded) or "shown" (viewed)
     at: Mapped[Moment]

@@ -24,4 +24,5 @@ class ReturnFile(Base):
     sha256: Mapped[Txt] = mapped_column(index=True)  # indexed to find stored bytes that are no longer used
     uploaded_at: Mapped[Moment]
     uploaded_by: Mapped[Txt]
+    # The position in which the uploader acted.
     capacity: Mapped[Txt]

@@ -30,7 +30,7 @@ class PlanStep(Base):
     stage: Mapped[Txt]
     task_id: Mapped[Txt] = mapped_column(unique=True)
     name: Mapped[Txt]
-    groups: Mapped[Txt]  # comma-separated
+    groups: Mapped[Txt]  # The positions that may take the task, comma-separated.
     # the step in the cycle's calendar; empty if the due date does not come from the cycle
     due_step: Mapped[Txt]
     state: Mapped[Txt]
@@ -39,6 +39,7 @@ class PlanStep(Base):
     due: Mapped[Moment | None]
     done_at: Mapped[Moment | None]
     actor: Mapped[Txt | None]
+    # The position in which the actor acted.
     capacity: Mapped[Txt | None]
     outcome: Mapped[Txt | None]
     working_days_late: Mapped[int | None]

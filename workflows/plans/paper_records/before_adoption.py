@@ -1,6 +1,8 @@
 """Lets a unit start using the application in the middle of a cycle.
 
-The stages that were done before the adoption date are completed from their evidence, in the order of the diagram.
+The adoption date is the day on which a province or cluster (the unit) began to use the application. A planner enters
+the stages that were done earlier, with evidence, and a second person confirms the request. The stages' tasks are then
+completed in the order of the process diagram.
 """
 
 from __future__ import annotations
@@ -62,7 +64,7 @@ _TASKS_BY_STAGE: Final[Mapping[str, tuple[str, ...]]] = {
 """The tasks that recording a stage completes. After a consultation the plan waits for its amended draft."""
 NEEDS_FILE: Final = frozenset({"review_decision", "draft", "consultation", "committee", "submission"})
 """The stages whose evidence must be a file. For the other stages, a description is enough."""
-# these end automatically if no office is asked
+# These stages end automatically if no office is asked.
 _COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})
 _FILE_ROLE_BY_STAGE: Final = {
     "survey": FileRole.SURVEY,
@@ -75,6 +77,7 @@ _OUTCOMES: Final = {
     "committee_resolution": DecisionOutcome.APPROVE,
     "sign_submission": DecisionOutcome.SIGN,
 }
+# The comment on each completed task: "Done before the system came into use".
 _NOTE: Final = "ดำเนินการก่อนเริ่มใช้ระบบ"
 
 
@@ -84,6 +87,7 @@ class DoneStage:
 
     stage: str
     done_on: dt.date
+    # A description of the evidence, or the number of the submission letter.
     reference: str = ""
     file: Attachment | None = None
 
@@ -189,6 +193,7 @@ class RecordEarlierWork(Command):
             answers = self._answers(element, paper, edition=last_number(uow.session, document)[0])
             recording.complete(uow, task, paper, answers, outcome=outcome, comment=_NOTE)
             with uow.as_system():  # a called process normally starts and returns after the commit
+                # Run the jobs that this transaction has queued.
                 for job in uow.woken:
                     uow.jobs.run(job, wait=True)
         if task is None and done_stage.stage not in _COLLECTIONS:
@@ -247,7 +252,10 @@ def stages_ahead(read: UnitOfWork, document: Document) -> list[PlanStage]:
 
 
 def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
-    """Return whether the cycle was under way at adoption, with no invitation or decision made online since."""
+    """Return whether the cycle was under way at adoption, with no invitation or decision made online since.
+
+    The unit's first plan of its kind in the application qualifies whatever the cycle's date.
+    """
     session = read.session
     circular_date = session.get_one(Cycle, document.cycle_id).circular_date
     earlier_plan = select(PlanStep.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)

@@ -1,4 +1,8 @@
-"""The errors for rejected paper records. An error's `field` value names the form field to correct."""
+"""The errors for rejected paper records, which enter letters and other work done on paper into a plan.
+
+An error's "facts" are its keyword arguments. The fact `field` names the form field to correct. The adoption date is the
+day on which a province or cluster began to use the application.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Records a letter that reports the decisions of national bodies on a plan.
 
-This module contains the command, and the service task that stores the decisions.
+A province or cluster whose reviewers do not use this installation learns their decisions by letter. A planner enters
+the letter with `RecordDecisions`, and a second person confirms it. The process then calls `store_decisions` as a
+service task. An outcome in `FORWARD` passes the plan on to the next body.
 """
 
 from __future__ import annotations
@@ -188,9 +190,12 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
     review: dict[str, object] = {}
     for values in reported:
         body = DecisionBody(text(values, "body"))
-        about = decisions.DecisionTarget(cycle=cycle, body=body, document=document, edition=edition, paper_record=paper)
+        target = decisions.DecisionTarget(
+            cycle=cycle, body=body, document=document, edition=edition, paper_record=paper
+        )
+        # "words" holds the outcomes' labels, and `context.after` is the user task that preceded this one.
         source = {"words": outcomes_of(session, document, body), "task_id": context.after.id if context.after else None}
-        decision = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
+        decision = decisions.record(session, target, {**values, **source}, actor=actor, now=context.now)
         if decision.outcome != DecisionOutcome.DEFER:
             document.review_stage = _STAGE_AFTER_BODY[body] if decision.outcome in FORWARD else ReviewStage.AWAITED
         review = message_of(decision, final=document.review_stage == ReviewStage.FINAL)

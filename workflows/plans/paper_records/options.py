@@ -25,6 +25,7 @@ from workflows.plans.rules.paper_source import FROM_MEMBER, RECORD_LETTER, TO_CL
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The keys are pairs of process ID and element ID.
 _PLANNER_COMMANDS: Final[dict[tuple[str, str], type[Command]]] = {
     RECORD_LETTER: RecordDecisions,
     TO_CLUSTER: RecordClusterLetter,

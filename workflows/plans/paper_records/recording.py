@@ -1,4 +1,8 @@
-"""Shared functions of paper records: validating a letter, storing the record, and completing a task from it."""
+"""Shared functions of paper records: validating a letter, storing the record, and completing a task from it.
+
+A paper record enters a decision, reply or signature that was made on paper into a plan (`Document`). One user files it
+as an approval request, and usually a second user confirms it.
+"""
 
 from __future__ import annotations
 
@@ -138,6 +142,7 @@ def store(
         dated=dated,
         scan_id=scans[scan.name, scan.stored.sha256] if scan else None,
         recorded_by=request.asked_by,
+        # The position in which the recorder acted.
         capacity=request.capacity,
         confirmed_by=request.answered_by,
         entered_at=uow.now,
@@ -187,7 +192,7 @@ def complete(
     uow.tasks.complete(task.id, variables, outcome=outcome, comment=comment)
     if any(isinstance(event, engine.events.IncidentCreated) for event in uow.happened):
         raise ProcessBlocked
-    # Work that was done on paper in time, or before adoption, is not late just because it was entered late.
+    # Late entry does not make work late if it was done in time, or before the unit began to use the application.
     if paper.kind == PaperRecordKind.BEFORE_ADOPTION or (
         task.due_at is not None and paper.dated <= day_of(task.due_at)
     ):

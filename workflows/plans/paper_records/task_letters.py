@@ -1,4 +1,8 @@
-"""Letters that answer one task: an agency's reply, and what a province and its external cluster send each other."""
+"""Commands that complete one task from a paper letter.
+
+The letter is an agency's reply, or a province's input to the plan of its cluster (a group of provinces). A province or
+cluster is "external" if it does not work in this installation.
+"""
 
 from __future__ import annotations
 

@@ -123,4 +123,5 @@ def _signer_position(document: Document) -> str:
 def _signers_in_office(session: Session, document: Document, at: dt.datetime) -> list[str]:
     """Return the holder of the signing position or, while it is vacant, those who act in it."""
     holders = holders_of(session, _signer_position(document), at)
+    # A holder with an acting order is a substitute.
     return [holder.person for holder in holders if holder.order is None] or [holder.person for holder in holders]

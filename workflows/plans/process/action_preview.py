@@ -1,8 +1,11 @@
 """Previews the effects of an action on other people, so that the user sees counts and names before confirming.
 
 There is no separate prediction logic. The action is really performed, and its effects are read from the engine's events
-and the database. If the user has not yet been shown exactly these effects, the transaction is rolled back
-(`web.core.forms.confirm_effects`).
+(`uow.happened`) and the database. If the user has not yet been shown exactly these effects, the transaction is rolled
+back (`web.core.forms.confirm_effects`).
+
+An intake is a period of collection. A cluster collects its provinces' input and offers (proposed projects), and the
+national review collects submitted plans into a batch that goes to the committees together.
 """
 
 from __future__ import annotations
@@ -78,24 +81,28 @@ class Owed(StrEnum):
 class Effect:
     """One effect of an action on someone else's task, plan, position or date."""
 
+    # What happens to the task, plan, position or date.
     fate: SideEffectKind
     name: str  # the name of the affected task or plan
     unit: str = ""
     groups: tuple[str, ...] = ()  # the candidate groups, for a task without an assignee
     person: str | None = None
-    subject: str | None = None  # business key
+    subject: str | None = None  # The business key of the affected plan or cycle.
     due: dt.datetime | None = None
     new_due: dt.datetime | None = None
     owed: Owed | None = None  # the step to which `due` applies
     key: str = ""  # distinguishes this effect from similar ones
-    is_typed: bool = field(default=False, repr=False)  # the task has a draft; excluded from `Effects.mark`
+    # Whether the task has a saved draft. `Effects.mark` ignores this.
+    is_typed: bool = field(default=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
 class Effects:
     """All the effects of an action on other people."""
 
+    # The effects, with the most serious first.
     found: tuple[Effect, ...] = ()
+    # Whether the action can be undone.
     can_be_taken_back: bool = field(default=False, compare=False)
 
     @property
@@ -145,7 +152,7 @@ def already_due_jobs(uow: UnitOfWork) -> frozenset[int]:
 def run_follow_up_jobs(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
     """Run, in a trial run, the jobs that would follow an action at once in their own transactions.
 
-    These are messages, signals and expired timers. The jobs in `besides` are skipped.
+    These are messages, signals and expired timers. The jobs in `skipped_jobs` are not run.
     """
     seen = set(besides)
     for _ in range(_MAX_JOBS):
@@ -166,6 +173,7 @@ def _task_effects(events: Sequence[engine.events.Event], actor: Actor) -> Iterat
             continue
         if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_actors_task(event, actor):
             cancelled_ids.add(event.task_id)
+            # A task that only serves to close an intake is not worth reporting.
             if (event.process_id, event.element_id) not in CLOSING:
                 yield _task_effect(event, event.task_id, SideEffectKind.ENDS, event.due_at)
         elif isinstance(event, engine.events.TaskReopened) and not _is_actors_task(event, actor):
@@ -193,12 +201,12 @@ def own_cancelled_tasks(uow: UnitOfWork) -> Iterator[Effect]:
 def _task_effect(
     task: Task | engine.events.TaskEvent,
     key: str,
-    fate: SideEffectKind,
+    kind: SideEffectKind,
     due: dt.datetime | None,
     new_due: dt.datetime | None = None,
 ) -> Effect:
     return Effect(
-        fate=fate,
+        fate=kind,
         name=task.name,
         unit=unit_of(task.candidate_groups),
         groups=tuple(task.candidate_groups),

@@ -1,4 +1,7 @@
-"""Notifies a unit when a custom step returns its plan, as happens when its committee returns it."""
+"""Notifies a province or cluster when a custom step returns its plan for changes.
+
+A custom step is a check that an administrator added to the built-in process.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +40,7 @@ def notify_custom_step_returns(uow: UnitOfWork, tasks: Collection[Task]) -> dict
             check_facts = {
                 "check": returning_check.name,
                 "outcome": returning_check.outcome,
+                # The outcome's label in the form.
                 "word": returning_check.word,
                 "reason": returning_check.comment,
             }

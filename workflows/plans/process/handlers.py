@@ -1,4 +1,9 @@
-"""Maps service task types to domain functions, which run in the engine's transaction."""
+"""Maps service task types to domain functions, which run in the engine's transaction.
+
+A handler's result becomes process variables. A cycle is one round of planning, in which each province or cluster writes
+a plan (`Document`) in numbered editions. In national review, the intake collects submitted plans into batches, which
+the diagrams call "bundles". A body is a committee or official who decides.
+"""
 
 from __future__ import annotations
 
@@ -78,16 +83,16 @@ class Handlers:
 
     def record_criteria(self, context: HandlerContext) -> HandlerResult:
         """Record what a national body decided on the criteria."""
-        about = decisions.DecisionTarget(
+        target = decisions.DecisionTarget(
             cycle=_get_cycle(context),
             body=code(DecisionBody, context.headers["body"]),
             subject=DecisionSubject.CRITERIA,
         )
-        _record_decision(context, about)
+        _record_decision(context, target)
         return None
 
     def issue(self, context: HandlerContext) -> HandlerResult:
-        """Open the plans of all units."""
+        """Record the circular that announces the cycle, and open the plans of all units."""
         cycle = _get_cycle(context)
         opened = cycles.issue(context.session, cycle, context.variables.get("circular"))
         return cycles.plans_to_start(context.session, cycle, opened)
@@ -163,17 +168,17 @@ class Handlers:
         """Submit a signed plan for national review. Raise a BPMN error if the package lacks the plan book."""
         cycle, document = _get_cycle_and_plan(context)
         edition = lifecycle.get_edition(context.session, document, _edition_number(context) or 0)
-        about = decisions.DecisionTarget(
+        target = decisions.DecisionTarget(
             cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition
         )
-        signer = ensure_decided(context, about)
+        signer = ensure_decided(context, target)
         package = package_of(context.session, document, edition)
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
         signature = context.variables.get("signature")
         is_skipped = mapping(signature).get("outcome") == DecisionOutcome.SKIPPED
         decision_values = dict(mapping(signature)) | ({} if is_skipped else {"outcome": DecisionOutcome.SIGN})
-        decisions.record(context.session, about, decision_values, actor=signer, now=context.now)
+        decisions.record(context.session, target, decision_values, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
         print_signed(context.session, edition, context.now)
         if document.level == PlanLevel.CLUSTER:
@@ -193,7 +198,7 @@ class Handlers:
         _, document = _get_cycle_and_plan(context)
         review = mapping(context.variables.get("review"))
         ensure_review_recorded(context.session, document, review)
-        # otherwise a rejection ends the plan
+        # Without this header, a rejection ends the plan.
         can_answer_rejection = context.headers.get("rejection") == "answered"
         decisions.note_outcome(context.session, document, review, answered=can_answer_rejection)
         plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
@@ -301,12 +306,14 @@ class Handlers:
         keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
         for key in one_plan_per_position(context.session, body, keys):
             actor = ensure_decided_by(context, body, lifecycle.get_document(context.session, key))
-        # otherwise to the next batch
+        # Without this header, a postponed plan goes to the next batch.
         defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
         record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
         cycle = _get_cycle(context)
-        answers = partial(plan_endings.answers_rejections, context)
-        return record(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
+        can_answer_rejection = partial(plan_endings.answers_rejections, context)
+        return record(
+            context.session, cycle, body, decision, answers=can_answer_rejection, actor=actor, now=context.now
+        )
 
     def count_rest(self, context: HandlerContext) -> HandlerResult:
         """Return whether plans remain for a later batch."""
@@ -332,5 +339,7 @@ def _edition_number(context: HandlerContext) -> int | None:
     return number(context.variables, "edition")
 
 
-def _record_decision(context: HandlerContext, about: decisions.DecisionTarget) -> None:
-    decisions.record(context.session, about, as_decided(context), actor=ensure_decided(context, about), now=context.now)
+def _record_decision(context: HandlerContext, target: decisions.DecisionTarget) -> None:
+    decisions.record(
+        context.session, target, as_decided(context), actor=ensure_decided(context, target), now=context.now
+    )

@@ -1,4 +1,8 @@
-"""Adds units to a cycle that is already open. Their plans start at once, with their own due dates."""
+"""Adds provinces and clusters (units) to a planning cycle that is already open.
+
+A cycle is `ISSUED` once its circular, the official letter with the planning criteria, has gone out. Units that join
+after that start their plans at once, with their own due dates.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ from workflows.processes.calendar_steps import CalendarStep
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The names of the BPMN messages to the cycle's process and to the national review.
 UNITS_JOINED: Final = "units-joined"
 PLANS_JOINED: Final = "plans-joined"
 JOINED: Final = "cycle_joined"
@@ -99,6 +104,7 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     if cycle.state != CycleState.ISSUED:
         cycles.add_units(session, cycle, units, joining=0)
         return
+    # `joining` numbers the additions to the cycle. The original units have 0.
     new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)
     _set_unit_dates(session, cycle, [unit.unit for unit in units], _dates_by_step(calendar), today=as_day(uow.now))
     with managing(uow, cycle):
@@ -123,6 +129,7 @@ def _set_unit_dates(
             f"Expected a date to come for every step, but not so for: {invalid_steps}.", steps=invalid_steps
         )
     days_off = cycles.cycle_non_working_days(session, cycle)
+    # A due date with an empty unit applies to all units.
     query = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == "")
     cycle_dates = {row.step: as_day(row.due) for row in session.scalars(query)}
     for step in (

@@ -1,4 +1,8 @@
-"""Carries a plan's open remarks and inputs forward to the next edition, however the plan ends."""
+"""Carries a plan's open remarks and inputs forward to the next edition, however the plan ends.
+
+Remarks are reviewers' comments that the planners must answer. Inputs are the contributions of provinces to their
+cluster's plan.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Commands that change which files a step requires and which findings block it."""
+"""Commands that change which files a step requires and which findings block it.
+
+A finding (`Gap`) is a problem that an automatic check found in a plan. A `Demand` says how strict a rule is. `covers`
+names the actions for which a second administrator's approval may be needed, and "enclosures" is the stored name for
+required files.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +32,7 @@ class RuleChange:
     """A new requirement for one kind of file or finding at one step."""
 
     step: SendingStep
+    # A `FileRole` or `Gap` value.
     code: str
     seen: Demand  # what the requester's page showed
     demand: Demand
@@ -44,6 +50,7 @@ class _ChangeStepRules(ChangeCommand[int]):
     @property
     def relaxes(self) -> bool:
         """Whether any rule becomes less strict."""
+        # The members are ordered from strictest to most lenient.
         order = list(Demand)
         return any(order.index(rule.demand) > order.index(rule.seen) for rule in self.rules)
 

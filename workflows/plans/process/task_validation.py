@@ -1,4 +1,9 @@
-"""Validates a completed task before the commit, so that a bad answer is rejected instead of causing an incident."""
+"""Validates a completed task before the commit, so that a bad answer is rejected instead of causing an incident.
+
+`check_submission` listens to the engine's events. If the task submits an edition (a version of a plan), it also seals
+the edition, which makes it read-only and records its hash. Later approvals check that the content still matches this
+seal.
+"""
 
 from __future__ import annotations
 
@@ -117,6 +122,7 @@ def _ensure_ready_for_decision(session: Session, event: engine.events.TaskComple
     if event.element_id != SIGNING:  # the signing step validates the content itself
         for error in generated_file_errors(session, files, SendingStep(event.process_id, event.element_id)):
             raise error
+    # A decision from before the unit began to use the application needs no generated documents.
     if files and not is_before_adoption(session, event.task_id):
         ensure_printed(session, files)
 
@@ -143,12 +149,13 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
 def _ensure_body_may_end_plan(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
     """Reject an outcome that ends a plan if the body may not end it, even if its form offered that outcome."""
     outcomes = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
-    # that process decides on criteria only
+    # The process "planning-cycle" decides on criteria only, and so ends no plan.
     if outcomes.isdisjoint(ENDING) or event.process_id == "planning-cycle":
         return
     step = session.scalar(select(PlanStep).where(PlanStep.task_id == event.task_id))
     if step is not None:
         for group in step.groups.split(","):
+            # A group has the form role@unit.
             ensure_may_end(session.get_one(Cycle, step.cycle_id), group.partition("@")[0])
 
 
@@ -193,9 +200,9 @@ def _handle_signing(session: Session, event: engine.events.TaskCompleted, now: d
     if outcome != DecisionOutcome.RETURN:
         submit_signed_edition(session, document, edition, event, now)
         return
-    about = DecisionTarget(cycle=cycle, body=signer_of(document), document=document, edition=edition)
+    target = DecisionTarget(cycle=cycle, body=signer_of(document), document=document, edition=edition)
     answers = {"outcome": DecisionOutcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
-    record(session, about, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
+    record(session, target, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
 
 
 def _known_edition(session: Session, document: Document, edition_variable: object) -> Edition | None:
@@ -244,6 +251,7 @@ def _require_letter(session: Session, event: engine.events.TaskCompleted, _now: 
 
 
 def _check_addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    """Refuse to accept a province's late input after the cluster has signed its plan."""
     cluster = _find_plan(session, event)
     if cluster is not None and is_signed(cluster) and (event.outcome or text(event.variables, "outcome")) == ACCEPT:
         raise InputTooLate

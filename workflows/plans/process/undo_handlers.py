@@ -1,5 +1,7 @@
 """Undoes the work of service task handlers, so that a user who closed an intake too early can reopen it.
 
+The intake collects submitted plans into a batch for national review. The diagrams call a batch a "bundle".
+
 A step can be undone if the handlers that ran after it are listed in `INVERSES`, which removes what they wrote. An
 unlisted handler, such as one that records a decision, makes the preceding step final.
 """

@@ -23,6 +23,7 @@ from workflows.plans.schedule.cycles import due_row, get_cycle
 from workflows.plans.schedule.rescheduling import find_following_tasks
 from workflows.plans.states import StepState
 
+# The calendar step at which a cluster stops waiting for its provinces' input.
 CUT_OFF = "cluster_inputs"
 
 
@@ -65,7 +66,7 @@ def latest_reschedulings(session: Session, cycle: Cycle) -> list[tuple[CycleResc
     return [(rescheduling, deadline) for rescheduling, deadline in latest.values() if rescheduling.withdraws is None]
 
 
-def undo_rescheduling(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str) -> CycleRescheduling:
+def undo_rescheduling(uow: UnitOfWork, code: str, rescheduling_id: int, *, reason: str) -> CycleRescheduling:
     """Restore the due date that a rescheduling replaced. Open tasks are updated and their assignees notified.
 
     Raises:
@@ -75,10 +76,10 @@ def undo_rescheduling(uow: UnitOfWork, code: str, reissue_id: int, *, reason: st
     """
     session = uow.session
     cycle = get_cycle(uow.session, code)
-    rescheduling = session.get(CycleRescheduling, reissue_id)
+    rescheduling = session.get(CycleRescheduling, rescheduling_id)
     deadline = session.get(CycleDue, rescheduling.due_id, with_for_update=True) if rescheduling is not None else None
     if rescheduling is None or deadline is None or deadline.cycle_id != cycle.id:
-        raise PlanNotFound(f"Expected a re-issue {reissue_id} of {code}, but there is none.")
+        raise PlanNotFound(f"Expected a re-issue {rescheduling_id} of {code}, but there is none.")
     for task in find_following_tasks(session, cycle, deadline.step, deadline.unit):
         with suppress(TaskNotActive):  # waits for a completion in progress, which then counts as a consequence
             uow.tasks.hold(task.task_id)
@@ -100,6 +101,7 @@ def undo_rescheduling(uow: UnitOfWork, code: str, reissue_id: int, *, reason: st
     cycle_deadline = due_row(session, cycle, deadline.step, "")
     # If the original dates differ, the unit joined the cycle with a date of its own.
     followed_cycle = cycle_deadline is not None and cycle_deadline.original_due == deadline.original_due
+    # Undoing a unit's first own date makes it follow the cycle's date again.
     deadline.follows = bool(deadline.unit) and first_rescheduling_id == rescheduling.id and followed_cycle
     session.flush()
     return reversal

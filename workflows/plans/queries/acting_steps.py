@@ -1,4 +1,8 @@
-"""Finds the steps that substitutes completed in a position, under an acting order or for an absent colleague."""
+"""Finds the steps that substitutes completed in a position, under an acting order or for an absent colleague.
+
+An acting order officially lets someone do the work of another position. A step's `capacity` is the position in which
+the user acted, and also identifies the acting order if there was one.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Builds a cycle's progress board, with a row for each unit and a column for each stage.
 
-Each cell shows whether the stage is on time, due soon, or late by a number of working days.
+A cycle is one round of planning, and a unit is a province or a cluster of provinces, each with one plan (`Document`).
+Each cell shows whether the stage is on time, due soon, or late by a number of working days. In the stage
+"cluster_inputs", also called the intake, provinces send input to their cluster's plan.
 """
 
 from __future__ import annotations
@@ -81,7 +83,7 @@ class BoardCell:
     body: str = ""  # the body that rejected the plan
     reason: str = ""  # the reason for the rejection
     skipped_step: LeftOutView | None = None
-    paper: Provenance | None = None  # the record that finished the stage
+    paper: Provenance | None = None  # The paper record that finished the stage, if it was done offline.
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +100,7 @@ class BoardRow:
     cells: tuple[BoardCell, ...]
     worst: int  # the longest delay of an open step, in working days
     overall_status: UnitBoardStatus
+    # The steps that the plan waits for, the most urgent first.
     pending: tuple[Pending, ...] = ()
     is_revision_waived: bool = False  # the committee has resolved not to revise the plan
 
@@ -196,11 +199,14 @@ def row_of(session: Session, document: Document, *, now: dt.datetime, working_da
 def tally(rows: Iterable[BoardRow]) -> dict[UnitBoardStatus, int]:
     """Count units by status."""
     counts = Counter(row.overall_status for row in rows)
-    return {standing: counts[standing] for standing in UnitBoardStatus}
+    return {status: counts[status] for status in UnitBoardStatus}
 
 
 def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
-    """Build a unit's row. With `with_added`, a pending custom step is shown in the stage that it delays."""
+    """Build a unit's row.
+
+    With `with_custom_steps`, a pending step that an administrator added is shown in the stage that it delays.
+    """
     document = facts.documents.get(unit.unit)
     unit_stages = {
         stage.code: stage
@@ -212,8 +218,10 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
     }
     pending = facts.pending[document.id] if document is not None else ()
     most_urgent = {step.stage: step for step in reversed(pending)}
-    is_kept = document is not None and document.id in facts.unrevised_document_ids and document.submitted_at is None
-    is_kept |= document is not None and document.state == DocumentState.UNCHANGED
+    is_revision_waived = (
+        document is not None and document.id in facts.unrevised_document_ids and document.submitted_at is None
+    )
+    is_revision_waived |= document is not None and document.state == DocumentState.UNCHANGED
     stage_cells: list[BoardCell] = []
     for column in board_stages(facts.cycle.kind):
         if column.code in unit_stages:
@@ -224,7 +232,7 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
             stage_cells.append(
                 BoardCell(column.code, CellState.NONE, due=None, working_days=0, task_id=None, task_name="")
             )
-    has_ended = is_kept or (document is not None and document.state in FINAL_STATES)
+    has_ended = is_revision_waived or (document is not None and document.state in FINAL_STATES)
     cells = _with_skipped(stage_cells, ended=has_ended)
     if with_added and (custom_step := next((step for step in pending if _is_custom_stage(step.stage)), None)):
         delayed_stage = _next_stage(cells)
@@ -249,7 +257,7 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
         worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
         overall_status=_overall_status(facts, cells, document),
         pending=tuple(pending),
-        is_revision_waived=is_kept,
+        is_revision_waived=is_revision_waived,
     )
 
 
@@ -435,13 +443,13 @@ def _overall_status(facts: BoardFacts, cells: Sequence[BoardCell], document: Doc
     if any(cell.state is CellState.LATE and not cell.arrived_overdue for cell in cells):
         return UnitBoardStatus.LATE
     states = {cell.state for cell in cells}
-    for state, standing in (
+    for state, status in (
         (CellState.LATE, UnitBoardStatus.CAME_LATE),
         (CellState.DUE_SOON, UnitBoardStatus.DUE_SOON),
         (CellState.ON_TIME, UnitBoardStatus.ON_TIME),
     ):
         if state in states:
-            return standing
+            return status
     if document is None or document.state not in FINAL_STATES:
         return UnitBoardStatus.WAITING
     if facts.standings[document.id] in WITH_SKIPS.values():

@@ -1,4 +1,8 @@
-"""Loads the data for a cycle's board, for all units at once: plans, dates, finished tasks and decisions."""
+"""Loads the data for a cycle's board, for all units at once: plans, dates, finished tasks and decisions.
+
+The board shows the progress of each province or cluster (unit) through the stages of its plan (`Document`). A
+`Provenance` describes work that was done on paper and entered later, whose lateness counts to the paper's date.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ class FinishedStage:
     working_days_late: int  # the longest delay among the tasks that opened before their due date
     is_skipped: bool
     missed: bool  # a task was finished after its due date, even if no working day had passed
-    took: int | None  # the most working days taken by a task that opened overdue, or None if none did
+    took: int | None  # The longest such task, in working days, or None.
     paper_record: Provenance | None = None  # the record that finished the stage
 
 
@@ -57,7 +61,9 @@ class BoardFacts:
     cycle: Cycle
     now: dt.datetime
     working_days: WorkingDays
+    # By unit.
     documents: Mapping[str, Document]
+    # The plans' statuses, by document.
     standings: Mapping[int, str]
     pending: Mapping[int, Sequence[Pending]]
     finished: Mapping[tuple[int, str], FinishedStage]  # by document and stage
@@ -83,7 +89,7 @@ class BoardFacts:
     @cached_property
     def skipped_nationally(self) -> Mapping[int | None, Decision]:
         """The last national decision that was skipped, for each plan that is past its review."""
-        ids = [document for document, standing in self.standings.items() if standing in WITH_SKIPS.values()]
+        ids = [document for document, status in self.standings.items() if status in WITH_SKIPS.values()]
         skipped = skipped_decisions(self.session, ids) if ids else ()
         return {decision.document_id: decision for decision in skipped if decision.body in NATIONAL}
 
@@ -116,7 +122,7 @@ def read_facts(
     papers = provenance_in(session, ids_with_paper_steps)
     if papers:
         finished |= _stages_by_paper_dates(session, finished, papers, working_days)
-    standings = plan_statuses(session, documents)
+    statuses = plan_statuses(session, documents)
     pending = pending_of(session, documents, now)
     dues = CYCLE_DUES.of_each(session, cycle_ids)
     reviewed = {
@@ -134,7 +140,7 @@ def read_facts(
             now=now,
             working_days=working_days,
             documents={document.unit: document for document in documents if document.cycle_id == cycle.id},
-            standings=standings,
+            standings=statuses,
             pending=pending,
             finished=finished,
             dues={(row.step, row.unit): row.due for row in dues[cycle.id]},
@@ -155,13 +161,18 @@ def read_facts(
 
 
 def _is_on_the_board(decision: Decision) -> bool:
+    """Return whether a decision is the Cabinet's, a rejection, or on whether to revise the plan."""
     is_on_revising = decision.subject == DecisionSubject.REVIEW and decision.body != DecisionBody.CENTRAL_TEAM
     return decision.body == DecisionBody.CABINET or is_on_revising or decision.outcome == DecisionOutcome.REJECT
 
 
 @cache
 def _finished_stages_query() -> Executable:
-    """Build the query that summarises the finished tasks by plan and stage. A stage can have many tasks."""
+    """Build the query that summarises the finished tasks by plan and stage.
+
+    The columns become a `FinishedStage`: `late` is the longest delay, `took` the longest duration of a task that opened
+    overdue, `missed` flags a missed deadline, and `missing` a skipped step that nobody did later.
+    """
     documents: BindParameter[int] = bindparam("documents", expanding=True)
     plan_conditions = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.document_id.in_(documents))
     completed_step = aliased(PlanStep)
@@ -171,7 +182,7 @@ def _finished_stages_query() -> Executable:
         completed_step.state == StepState.DONE,
         or_(completed_step.id > PlanStep.id, completed_step.done_at > PlanStep.opened_at),
     )
-    missing = case((PlanStep.outcome == DecisionOutcome.SKIPPED, case((was_done_anyway, 0), else_=1)), else_=0)
+    is_still_skipped = case((PlanStep.outcome == DecisionOutcome.SKIPPED, case((was_done_anyway, 0), else_=1)), else_=0)
     opened_overdue = PlanStep.opened_at > PlanStep.due
     finished = (
         select(
@@ -183,7 +194,7 @@ def _finished_stages_query() -> Executable:
                 case(((PlanStep.done_at > PlanStep.due) & (PlanStep.opened_at <= PlanStep.due), 1), else_=0)
             ).label("missed"),
             func.max(PlanStep.id).label("last"),
-            func.max(missing).label("missing"),
+            func.max(is_still_skipped).label("missing"),
             func.max(PlanStep.paper_id).label("paper"),
         )
         .where(*plan_conditions, or_(PlanStep.state == StepState.DONE, PlanStep.outcome == DecisionOutcome.SKIPPED))
@@ -194,8 +205,17 @@ def _finished_stages_query() -> Executable:
     done = select(
         *finished.c["document_id", "stage", "late", "missed"], PlanStep.name, *finished.c["missing", "took", "paper"]
     ).join(PlanStep, PlanStep.id == finished.c.last)
-    idle = consultations_without_tasks(documents).subquery()
-    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null(), null())
+    skipped_consultations = consultations_without_tasks(documents).subquery()
+    skipped = select(
+        skipped_consultations.c.id,
+        literal(CONSULTATION),
+        literal(0),
+        literal(0),
+        skipped_consultations.c.name,
+        literal(1),
+        null(),
+        null(),
+    )
     return union_all(done, skipped)
 
 

@@ -1,6 +1,7 @@
 """Reads the opinions from invited offices and from the meeting, a page at a time.
 
-Everyone who can see the plan may read them.
+An opinion is a comment on a draft plan in a consultation round. Everyone who can see the plan may read these opinions,
+but partners (outside organisations) do not see who gave them.
 """
 
 from __future__ import annotations
@@ -30,10 +31,12 @@ class OpinionView:
     id: int
     sector: str
     speaker: str
+    # The part of the plan that the opinion is about.
     on_what: str
     text: str
     channel: str
     given_at: dt.datetime
+    # The kind of answer, such as accepted or declined.
     disposition: str | None
     reason: str
     office: str  # the position of the invited office that gave the opinion, if it has an inbox
@@ -50,6 +53,7 @@ def list_round_opinions(
 ) -> tuple[OpinionView, ...]:
     """Return the first matching opinions of a round. `offices` maps invited offices' names to their positions."""
     query = select(Opinion).where(Opinion.consultation_id == consultation_id, IS_ADMITTED, *conditions)
+    # Masking hides personal data.
     mask: Callable[[str], str] = STAFF.mask if masked else str
     return tuple(
         OpinionView(

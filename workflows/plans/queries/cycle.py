@@ -1,4 +1,8 @@
-"""Reads the list of cycles, and a single cycle with its calendar and the history of its due dates."""
+"""Reads the list of cycles, and a single cycle with its calendar and the history of its due dates.
+
+A cycle is one round in which provinces and clusters (units) write their plans. A `REGISTERED` cycle only holds plans
+that were recorded after approval, and is not listed.
+"""
 
 from __future__ import annotations
 
@@ -48,6 +52,7 @@ class CycleSummary:
     state: str
     units: int
     instance_id: str | None
+    # The first and last year that the cycle's plans cover.
     plan_from: int
     plan_to: int
 
@@ -77,10 +82,13 @@ class ReschedulingView:
     old_due: dt.datetime
     new_due: dt.datetime
     reason: str
+    # The reference of the official order for the change.
     order_ref: str
     actor: str
+    # The position in which the actor acted.
     capacity: str
     at: dt.datetime
+    # Whether the old date had already passed.
     after_expiry: bool
     withdraws: bool = False  # undoes the previous rescheduling
     id: int = 0
@@ -103,13 +111,16 @@ class CyclePage:
     """The data on a cycle's page, apart from its board."""
 
     summary: CycleSummary
+    # The Cabinet's usual outcome in this cycle, such as approve.
     cabinet_verb: str
+    # The circular is the official letter that announced the cycle.
     circular_number: str | None
     circular_date: dt.date | None
     calendar: tuple[DueView, ...]
     decisions: tuple[DecisionView, ...]
     waiting: tuple[StepView, ...]  # the open national tasks: criteria, screening and resolutions
     units: tuple[UnitOfPage, ...]
+    # The latest batch of plans in national review, or 0.
     bundle: int
 
 
@@ -160,7 +171,7 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         .where(Decision.cycle_id == cycle.id, Decision.subject == DecisionSubject.CRITERIA)
         .order_by(Decision.id)
     )
-    left_out = skips_of_cycle(session, cycle)
+    skipped_steps = skips_of_cycle(session, cycle)
     waiting = session.scalars(
         select(PlanStep)
         .where(PlanStep.cycle_id == cycle.id, PlanStep.document_id.is_(None), PlanStep.state == StepState.OPEN)
@@ -172,7 +183,7 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         circular_number=cycle.circular_number,
         circular_date=cycle.circular_date,
         calendar=_calendar(session, cycle),
-        decisions=decision_views(list(criteria), left_out),
+        decisions=decision_views(list(criteria), skipped_steps),
         waiting=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
         units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level) for unit in units),
         bundle=cycle.bundle,
@@ -188,6 +199,7 @@ def calendar_of(session: Session, cycle_id: int, unit: str) -> tuple[DueView, ..
     calendar = _calendar(session, cycle)
     unit_dates = {due.step: due for due in calendar if due.unit == unit}
     dates = tuple(_due_for_unit(due, unit_dates.get(due.step)) for due in calendar if not due.unit)
+    # `joining` is 0 for a unit that was in the cycle from the start.
     if member is None or not member.joining:
         return dates
     joined_at = session.scalar(select(Document.opened_at).where(Document.cycle_id == cycle_id, Document.unit == unit))
@@ -220,9 +232,9 @@ def _history_since_joining(due: DueView, joined_at: dt.datetime | None) -> DueVi
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
     order = {step.code: index for index, step in enumerate(EVERY_STEP)}
-    reissues: dict[int, list[CycleRescheduling]] = {}
+    reschedulings: dict[int, list[CycleRescheduling]] = {}
     for row in session.scalars(_RESCHEDULINGS, {"cycle": cycle.id}):
-        reissues.setdefault(row.due_id, []).append(row)
+        reschedulings.setdefault(row.due_id, []).append(row)
     dues = CYCLE_DUES.of(session, cycle.id)
     return tuple(
         DueView(
@@ -244,7 +256,7 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
                     withdraws=row.withdraws is not None,
                     id=row.id,
                 )
-                for row in reissues.get(due.id, ())
+                for row in reschedulings.get(due.id, ())
             ),
         )
         for due in sorted(dues, key=lambda due: (order.get(due.step, len(order)), due.unit))

@@ -33,28 +33,29 @@ class PlanSubmission:
 
 @dataclass(frozen=True, slots=True)
 class InvitationDetails:
-    """The details of an invitation that only the audit log has. `planned` holds the meeting form's answers."""
+    """The details of an invitation that only the audit log has, including the meeting form's answers."""
 
     planned: Mapping[str, object]
     time: dt.time | None
     dated: dt.date | None  # the date of the letter, or None until it is signed
-    signed_in: str = ""  # the ID of the signing task
+    signed_in: str = ""
 
 
 def read_invitation_details(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> InvitationDetails:
     """Return a round's last invitation from the audit log, or the one that the task `until` dealt with."""
+    # The audit entries of completed tasks, newest first.
     completions = numbered_completions(read, instance_id)
     if until is not None:
         completions = list(dropwhile(lambda entry: entry.details.get("task") != until, completions))
     dated = None
-    signed_in = ""
+    signing_task_id = ""
     for entry in completions:
         answers = mapping(entry.details.get("variables"))
         if entry.element_id == INVITING and answers.get("outcome") == DecisionOutcome.SIGN:
             dated = day(answers, "document_date") or as_day(entry.at)
-            signed_in = text(entry.details, "task")
+            signing_task_id = text(entry.details, "task")
         elif entry.element_id == MEETING.element_id:
-            return InvitationDetails(answers, time_of_day(answers, "meeting_time"), dated, signed_in)
+            return InvitationDetails(answers, time_of_day(answers, "meeting_time"), dated, signing_task_id)
     return InvitationDetails({}, None, dated)
 
 

@@ -23,7 +23,10 @@ Columns = TypeVarTuple("Columns")
 PAGE = 50
 LAST_PAGE = 1_000
 SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED, DocumentState.ANNOUNCED)}
-"""Filters for plans with a skipped review, each with the state whose own filter excludes those plans."""
+"""Maps each filter value for "with a skipped review" to the plan state that it refines.
+
+The filter for the plain state excludes those plans.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,10 +108,10 @@ def list_plans(
     ).all()
     documents = [row[0] for row in page_rows]
     pending = pending_of(session, documents, now, by_step=True)
-    standings = plan_statuses(session, documents)
+    statuses = plan_statuses(session, documents)
     rows = tuple(
         PlanRow(
-            plan=summary_of(document, cycle, unit, standings[document.id]),
+            plan=summary_of(document, cycle, unit, statuses[document.id]),
             cycle_name=cycle.name,
             pending=pending[document.id],
             others=max(0, sum(step.count for step in pending[document.id]) - 1),
@@ -122,7 +125,10 @@ def list_plans(
 
 
 def on_main_line(read: UnitOfWork, plans: PlanList) -> PlanList:
-    """Return a list whose rows name the same step as each plan's page. Side tasks are only counted."""
+    """Drop the tasks that run beside a plan's main path, so that each row names the same step as the plan's page.
+
+    The dropped tasks still count in the number of other tasks.
+    """
     task_ids = [step.task_id for row in plans.rows for step in row.pending if step.task_id]
     side = side_task_ids(read, read.tasks.named(task_ids).values()) if task_ids else set()
     rows = (replace(row, pending=[step for step in row.pending if step.task_id not in side]) for row in plans.rows)

@@ -1,4 +1,7 @@
-"""Looks up display names for business keys, and the options of form fields that choose an edition or file."""
+"""Looks up display names for business keys, and the options of form fields that choose an edition or file.
+
+A business key links a process instance to a plan or a planning cycle. An edition is a numbered version of a plan.
+"""
 
 from __future__ import annotations
 
@@ -91,7 +94,7 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
 
 
 def file_choices(session: Session, plan_key: str, capacity: str | None = None) -> list[tuple[int, str]]:
-    """Return the ID and name of each uploaded file of a plan that a capacity may read, newest first."""
+    """Return the ID and name of each uploaded file that a user in the position `capacity` may read, newest first."""
     document = find_document(session, plan_key)
     if document is None:
         return []

@@ -21,7 +21,7 @@ class MeetingNotice:
     invited_on: dt.date
     meeting_date: dt.date
     held_on: dt.date | None
-    asked: int  # the required notice, in calendar days
+    asked: int  # In calendar days.
 
     @property
     def days(self) -> int:

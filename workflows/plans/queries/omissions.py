@@ -1,4 +1,8 @@
-"""Finds the skipped steps and omitted consultations of many plans at once, for a list or an agenda."""
+"""Finds the skipped steps and omitted consultations of many plans at once, for a list or an agenda.
+
+Administrators can skip a step of a plan's process, and a `LeftOutView` describes such a skip. The consultation is the
+stage in which organisations and the public comment on the draft.
+"""
 
 from __future__ import annotations
 

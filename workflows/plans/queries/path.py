@@ -1,4 +1,8 @@
-"""Builds the progress of one plan: its tasks, and its stages with their planned and actual dates."""
+"""Builds the progress of one plan: its tasks, and its stages with their planned and actual dates.
+
+The delays come from the plan's row on the cycle's progress board. A deciding body can return a plan for changes, after
+which some stages are repeated. A custom step is one that an administrator added to the built-in process.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ from workflows.plans.schedule.imposed_dates import last_return
 from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel, StepState
 from workflows.plans.tracking.progress import WorkingDays
 
+# The stage in which provinces send input to the plan of their cluster.
 INPUTS = "cluster_inputs"
 REVIEW = "review"
 _STAGE_AFTER_CORRECTION = {"correct": "submission", "amend": "committee"}
@@ -71,10 +76,12 @@ class StepView:
     due: dt.datetime | None
     done_at: dt.datetime | None
     actor: str | None
+    # The position in which the actor acted.
     capacity: str | None
     outcome: str | None
     working_days_late: int
     working_days_left: int
+    # Set if the task was done on paper and entered later.
     paper_id: int | None = None
     paper_at: dt.datetime | None = None  # the date on that paper; `done_at` is the time of entry
 
@@ -110,8 +117,10 @@ class StageView:
     started_at: dt.datetime | None
     finished_at: dt.datetime | None
     working_days_late: int
+    # The step of this stage that administrators skipped.
     left_out: LeftOutView | None = None
     runs_until: dt.datetime | None = None  # the most urgent open step's due date; `due` is the calendar's
+    # Whether the stage was already overdue when it began.
     came_late: bool = False
     set_by: str = ""  # the body that set `due` when it returned the plan
     missed: bool = False  # finished after the due date, even if no working day had passed
@@ -187,6 +196,7 @@ def _reopen_repeated_stages(stages: Sequence[StageView], steps: Sequence[StepVie
     stages_to_repeat: set[str] = set()
     built_in_steps = [step for step in steps if step.stage in STAGE_NAMES and step.stage != INPUTS]
     before_custom_steps = {_previous_built_in_step(step, steps) for step in _open_custom_steps(steps)}
+    # If a custom step is open, the plan counts as still being at the built-in step before it.
     held_by_custom_step = [
         step for step in built_in_steps[-1:] if step in before_custom_steps and step.element_id != SIGNING
     ]
@@ -324,7 +334,7 @@ def step_view(
         groups=tuple(filter(None, step.groups.split(","))),
         opened_at=step.opened_at,
         original_due=step.original_due,
-        # entering a paper late is no delay
+        # Late entry of work that was done on paper in time is not a delay.
         due=step.due if paper is None or paper.is_after(step.due) else None,
         done_at=step.done_at,
         actor=step.actor,

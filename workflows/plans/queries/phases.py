@@ -1,4 +1,7 @@
-"""Groups a plan's stages into the phases of its main path, omitting side stages."""
+"""Groups a plan's stages into the phases of its overview.
+
+Side stages are omitted. These are custom steps, and a province's input to its cluster's plan.
+"""
 
 from __future__ import annotations
 
@@ -48,5 +51,6 @@ def _phase(code: str, stages: Sequence[StageView]) -> Phase:
     if state is StageState.DONE:
         dates = [stage.finished_at for stage in stages]
     elif state is StageState.UPCOMING:
+        # A repeated stage has a valid due date only if the body that returned the plan set one.
         dates = [stage.due for stage in stages if stage.set_by or not stage.comes_again]
     return Phase(code, stages[-1].name, state, max(filter(None, dates), default=None))

@@ -1,4 +1,8 @@
-"""The paragraphs of the plan book as plain values, which the PDF and the Word file both print."""
+"""The paragraphs of the plan book as plain values, which the PDF and the Word file both print.
+
+The plan book is the complete plan as one document. These classes reach the PDF template as JSON, so their field names
+are part of the template's interface.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,9 @@ class Picture:
     width: float
     height: float
     alt: str
+    # Identifies a stored image.
     sha256: str = ""
+    # The drawing of a chart.
     svg: str = ""
 
 
@@ -39,6 +45,7 @@ class ListPosition:
 class Paragraph:
     """A paragraph, a heading of a `level` from 1, a list item behind its `marker`, or a picture."""
 
+    # Pieces of text, each with uniform formatting.
     runs: Sequence[Run]
     level: int = 0
     marker: str = ""
@@ -48,10 +55,12 @@ class Paragraph:
     position: ListPosition | None = None
     indent: float = 0  # points before the text of a list item
     hanging: float = 0  # The part of the indent that the marker occupies.
-    role: Literal["", "table", "summary", "figure", "caption", "source", "note"] = ""  # see CAPTION_LABELS
+    # The first three roles are numbered captions.
+    role: Literal["", "table", "summary", "figure", "caption", "source", "note"] = ""
     picture: Picture | None = None
+    # Why the page is landscape. Empty for portrait.
     landscape: Literal["", "chosen", "automatic"] = ""
-    live: str = ""  # the bookmark of the live block that it belongs to
+    live: str = ""  # The bookmark of the enclosing live block, a chart, map or table drawn from statistics.
 
     @property
     def text(self) -> str:

@@ -1,4 +1,8 @@
-"""Represents the plan book as plain values, which the PDF and Word renderers share."""
+"""Represents the plan book as plain values, which the PDF and Word renderers share.
+
+The plan book is one edition (version) of a plan as a printable document. Its body is a sequence of passages, each of
+which is a paragraph or a table.
+"""
 
 from __future__ import annotations
 
@@ -31,13 +35,14 @@ class Appendix:
 class Book:
     """The book of an edition."""
 
+    # The filled-in project forms, with the footer and draft status of the whole document.
     forms: Forms
     title: str
     cover: Sequence[str]  # The lines below the title.
     contents: str  # The heading of the table of contents.
     passages: Sequence[Passage]
     appendices: Sequence[Appendix]
-    is_plain: bool = True  # its chapters use nothing beyond content schema 1
+    is_plain: bool = True  # Whether the chapters lack the tables, figures and footnotes of content schema 2.
     images: Mapping[str, bytes] = field(default_factory=dict, repr=False)  # by hash
 
     @property

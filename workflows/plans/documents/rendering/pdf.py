@@ -1,7 +1,11 @@
 """Renders forms, books and letters as PDF with Typst, which runs in a process of its own.
 
 Typst gets all texts as data for a template. It may not open files and accepts only text as input, so images are
-converted for it first.
+converted for it first. An `order` is the request to that process: the template's source, its inputs and the timestamp
+(`at`) of the output.
+
+Thai has no spaces between words, so the `_mark_*` functions insert invisible word boundaries at which lines may break.
+With `places=True`, they also recognise place names.
 """
 
 from __future__ import annotations
@@ -73,7 +77,9 @@ class _Output(NamedTuple):
 
 
 def as_pdf(forms: Forms, style: DocumentStyle, content: bytes) -> bytes:
-    """Return both forms as one PDF.
+    """Return the project summary form and the project briefs as one PDF.
+
+    `content` is the plan's content as JSON, which the template may read.
 
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
@@ -135,7 +141,7 @@ def _describe_missing_characters(characters: frozenset[str], book: Book) -> str:
 
 
 def as_pdf_letter(letter: Letter, style: DocumentStyle) -> bytes:
-    """Return a letter.
+    """Return an official letter as PDF.
 
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
@@ -158,7 +164,10 @@ def letter_blocks(letter: Letter) -> list[LetterBlock | Table]:
 
 
 def as_pdf_copies(letter: Letter, copies: Sequence[Mapping[str, object]], style: DocumentStyle) -> bytes:
-    """Return the `copies` of a letter that `personal_letters.typ` reads, or raise `NotPrinted`."""
+    """Return one PDF with a personalised copy of a letter for each recipient, or raise `NotPrinted`.
+
+    `copies` has the structure that the template `personal_letters.typ` expects.
+    """
     source = shipped_source() + (_HERE / "personal_letters.typ").read_text("utf-8")
     data = {"personal": {"copies": copies, "emblem": list(letter.emblem)}}
     return _render_template(letter.forms, replace(style, source=source), b"{}", data, CPU_SECONDS).files[0]
@@ -180,7 +189,10 @@ def _render_template(
     *,
     images: Mapping[str, bytes] | None = None,
 ) -> _Output:
-    """Render the style's template with the imprint and the given pages. A template may not import files."""
+    """Render the style's template with the title, the footer and the data in `pages`.
+
+    A template may not import files.
+    """
     if match := _IMPORTS.search(style.source):
         line = style.source.count("\n", 0, match.start()) + 1
         raise NotPrinted(PrintProblem.IMPORTS, "a template imports nothing", line)
@@ -264,12 +276,12 @@ def family_of(font: bytes) -> str:
 
 
 @lru_cache(maxsize=1)
-def qr_code(address: str) -> bytes:
-    """Return the QR code of an address as PNG."""
+def qr_code(url: str) -> bytes:
+    """Return the QR code of a URL as PNG."""
     import segno
 
     file = io.BytesIO()
-    segno.make(address, error="m", micro=False).save(file, kind="png", scale=8, border=2, light="#fff")
+    segno.make(url, error="m", micro=False).save(file, kind="png", scale=8, border=2, light="#fff")
     return file.getvalue()
 
 
@@ -296,6 +308,7 @@ def _mark_cell(cell: Cell) -> Cell:
         is_plain = cell.parts == [Paragraph((Run(text=cell.text),))] and "\t" not in cell.text
         cell = replace(cell, parts=() if is_plain else [*map(_mark_paragraph, cell.parts)])
     marked_text = mark_word_boundaries(cell.text, places=cell.places)
+    # The template prints `words`, the text with word boundaries, if it is set.
     return replace(cell, words=marked_text) if marked_text != cell.text else cell
 
 
@@ -387,6 +400,7 @@ def svg_images(book: Book) -> dict[str, bytes]:
 
 
 def _as_svg(data: bytes, points: float) -> bytes:
+    """Wrap a PNG or JPEG in SVG, shrinking it if it is too detailed for a width of `points`."""
     from PIL import Image
 
     with Image.open(io.BytesIO(data), formats=("PNG", "JPEG")) as image:

@@ -1,4 +1,8 @@
-"""The style of a version of the forms: layout, PDF template, font, digits and unit of money."""
+"""The style of a version of the forms: layout, PDF template, font, digits and unit of money.
+
+The forms are the official project forms that are generated from a plan. The application ships one version, and
+administrators can add their own. Amounts arrive in satang, the hundredth of a baht.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,9 @@ class DocumentStyle:
 
     version: str = SHIPPED
     layout: str = field(default_factory=shipped_layout, repr=False)
+    # The layout of letters and minutes.
     letters: str = field(default_factory=shipped_letters, repr=False)
+    # The Typst template.
     source: str = field(default_factory=shipped_source, repr=False)
     digits: Digits = Digits.THAI
     money: MoneyUnit = MoneyUnit.BAHT

@@ -1,8 +1,8 @@
 """Runs Typst in a separate process with resource limits: `typesetter.py FOLDER SECONDS BYTES PACKAGES`.
 
-The folder contains `order.json`, `fonts/` and `images/`. The process writes one line of JSON to standard output,
-followed by the generated files. To start quickly, it imports no application module and no third-party package except
-Typst.
+The folder contains `order.json`, `fonts/` and `images/`. The order is the print request from `pdf.py`: a template
+(`source`), its `inputs` and a timestamp (`at`). The process writes one line of JSON to standard output, followed by the
+generated files. To start quickly, it imports no application module and no third-party package except Typst.
 """
 
 from __future__ import annotations

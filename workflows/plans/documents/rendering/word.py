@@ -1,4 +1,8 @@
-"""Renders forms as a Word file for reading and for committee folders. All text is escaped, never used as markup."""
+"""Renders forms as a Word file for reading and for committee folders.
+
+A sheet is one filled-in form, and a `wide` sheet is printed in landscape. Lengths are twentieths of a point and text
+sizes are half points, as in Word's XML. All text is escaped, never used as markup.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +92,7 @@ def usable_width(*, wide: bool) -> int:
 
 
 def as_word(forms: Forms, style: DocumentStyle) -> bytes:
-    """Return both forms as one file."""
+    """Return the project summary form and the project briefs as one Word file."""
     all_sheets = [*forms.summary, *forms.briefs]
     return build_docx(
         "".join(render_sheets(all_sheets, style)) + section_end(style, wide=all_sheets[-1].wide, is_last=True),
@@ -225,8 +229,12 @@ def _render_sheet(sheet: Sheet, size: int, *, starts_page: bool) -> Iterator[str
         yield paragraph(text_run_xml(note, size), '<w:spacing w:before="160"/>')
 
 
-def render_table(table: Table, table_width: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
-    """Yield the XML of a table that is `table_width` wide."""
+def render_table(table: Table, table_width: int, size: int, write_cell: CellWriter | None = None) -> Iterator[str]:
+    """Yield the XML of a table that is `table_width` wide.
+
+    A cell spans `across` columns and `down` rows. If its `leads` is set, the cell is a heading of that level for the
+    rows below it, and stays on their page.
+    """
     widths = [table_width * share // sum(table.widths) for share in table.widths]
     yield (
         f'<w:tbl><w:tblPr><w:tblW w:w="{table_width}" w:type="dxa"/><w:tblBorders>{_BORDERS}</w:tblBorders>'
@@ -244,8 +252,8 @@ def render_table(table: Table, table_width: int, size: int, write: CellWriter | 
         span = f'<w:tcW w:w="{width}" w:type="dxa"/><w:gridSpan w:val="{cell.across}"/>'
         is_header = row < len(table.head)
         content = (
-            write(cell, size, line_spacing, is_header)
-            if write and cell.parts
+            write_cell(cell, size, line_spacing, is_header)
+            if write_cell and cell.parts
             else _cell_paragraphs(cell, size, keep_with_next + line_spacing, head=is_header)
         )
         merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
@@ -266,7 +274,10 @@ def render_table(table: Table, table_width: int, size: int, write: CellWriter | 
 
 
 def _cell_paragraphs(cell: Cell, size: int, properties: str, *, head: bool) -> str:
-    """Return one paragraph for each line of a cell's text. Lines that begin with a tab are indented."""
+    """Return one paragraph for each line of a cell's text.
+
+    Lines that begin with a tab are indented. In an `outlined` cell, the other lines are bold.
+    """
     indent = 200 * max(cell.leads - 1, 0)
     return "".join(
         paragraph(

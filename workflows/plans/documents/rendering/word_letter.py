@@ -1,4 +1,8 @@
-"""Renders an official letter as a Word file, with the measurements of the regulation on correspondence."""
+"""Renders an official letter as a Word file, with the measurements of the regulation on correspondence.
+
+A letter is a sequence of blocks. A block's `shape` selects its layout: "head" is the letterhead and "sign" the
+signature block. A block that `stays` is kept on the same page as the next. Text size 0 means the default size.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Describes a plan's objects as text for the summary form and the project briefs. Missing data gives empty text."""
+"""Describes a plan's objects as text for the summary form and the project briefs.
+
+A plan's content is a tree of objects, such as development issues, targets, programmes, projects and activities. A
+project *serves* the objects that it links to. It can also be *aligned* with nodes of reference trees, which are the
+outlines of national and regional plans. Missing data gives empty text.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +30,7 @@ from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import PlanLevel
 
 _SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
+# The national economic and social development plan, and the regional plan.
 _TREES_WITH_OWN_COLUMN: Final = ("nesd", "region")
 _TREE_LABELS: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
 """Labels of the reference trees that share a column, so that their "issue 3" is not mistaken for the plan's."""
@@ -44,6 +50,7 @@ class ContentFormatter:
 
     content: Content
     style: DocumentStyle
+    # The name of the province or cluster.
     unit: str
     references: ReferenceNames = field(default_factory=ReferenceNames)
     _asked: dict[str, Mapping[int, int]] = field(default_factory=dict)
@@ -234,6 +241,7 @@ class ContentFormatter:
             return ""
         citation = base.citation
         year = self.style.year(base.year)
+        # A period has a two-character month or quarter after the year, and may end with a day.
         month_or_quarter = citation.period[5:7] if citation else ""
         day = citation.period[8:].lstrip("0") if citation else ""
         if month_or_quarter.isdecimal():

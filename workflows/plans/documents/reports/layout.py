@@ -18,6 +18,7 @@ from workflows.plans.documents.rendering.passages import Passage, heading
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.model import Heading, PrintableReport, ReportTable, Value
 
+# The footer note: "Provisional layout, not yet compared with the official form".
 PROVISIONAL: Final = "รูปแบบชั่วคราว ยังไม่ได้เทียบกับแบบของทางราชการ"
 _NO_ROWS: Final = "ไม่มีรายการ"
 _NOT_IN_TAB: Final = re.compile(r"[\\/*?:\[\]'\x00-\x20]+")

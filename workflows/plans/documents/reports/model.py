@@ -50,8 +50,9 @@ class PrintableReport:
     day: dt.date
     blocks: Sequence[Block]
     subtitle: str = ""
+    # Whether the pages are landscape.
     wide: bool = False
     compact: bool = False  # smaller paragraphs, for a summary on one page
-    numbered: bool = True  # false for a PDF that becomes part of a larger one
+    numbered: bool = True  # Whether pages are numbered. False for a PDF that becomes part of a larger one.
     draft: bool = False  # adds a watermark
     provisional: bool = False  # the footer says that the layout is not an official form

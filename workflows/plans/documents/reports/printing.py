@@ -34,6 +34,7 @@ def print_report(
     """
     style = style or DocumentStyle(digits=Digits.ARABIC)
     if forms is None:
+        # An imprint identifies the printed edition. An empty verification code marks a draft.
         imprint = Imprint(title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else NOTHING)
         draft_mark = DRAFT if report.draft else ""
         foot = f"{draft_mark} {report.title} · พิมพ์เมื่อ {style.day(report.day)}".strip()

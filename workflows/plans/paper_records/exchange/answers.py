@@ -1,4 +1,9 @@
-"""Turns a cluster's answers into the entries of a file, and applies those entries to the province's offers."""
+"""Turns a cluster's answers into the entries of a file, and applies those entries to the province's offers.
+
+An offer is a project that a province proposes for the joint plan of its cluster. If the two use different
+installations, they exchange offers and answers in files. `into` is the cluster's project that took in an offer. `VOID`
+offers were withdrawn or replaced, `KEPT` ones are deferred, and `GONE` ones were accepted and later removed.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +97,7 @@ def _record_answer(uow: UnitOfWork, province: Document, offer: Offer, answer: An
     offer.into_name = answer.into_name
     offer.answered_at = uow.now
     offer.answered_by = uow.actor.id
+    # `turn` counts how often the offer was answered or withdrawn.
     offer.turn += 1
     if state is not OfferState.KEPT:
         notify_of_offers(

@@ -1,4 +1,8 @@
-"""The errors that prevent an exchange file from being issued or imported."""
+"""The errors that prevent an exchange file from being issued or imported.
+
+An exchange file is a PDF that carries plan data to another installation. It is sealed, which means digitally signed,
+with the sender's office key. An error's "facts" are its keyword arguments.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Verifies a file from another installation, and imports it as a letter that a second person confirms."""
+"""Verifies a file from another installation, and imports it as a letter that a second person confirms.
+
+The file is a PDF that the sender has sealed (digitally signed). Its embedded package holds the projects that a province
+offers for its cluster's plan, the cluster's answers to those offers, or an edition (version) of a plan.
+"""
 
 from __future__ import annotations
 
@@ -46,10 +50,12 @@ _PAPER_RECORD_KINDS: Final = {
 
 @dataclass(frozen=True, slots=True)
 class VerifiedFile:
-    """The sealed revision of a file that a plan can import."""
+    """The signed part of a PDF that a plan can import, without anything that was appended later."""
 
     pdf: bytes
+    # The embedded package as JSON.
     data: str
+    # Identifies the sender's certificate.
     fingerprint: str
     has_later_signature: bool
 
@@ -99,6 +105,7 @@ class ImportSealedFile(Command):
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        """Return the offers' current states, so that a change before the confirmation can be detected."""
         if self.package.kind is PackageKind.EDITION:
             return ()
         offers = (offered.row for offered in offers_to(uow.session, get_document(uow.session, self.plan_key)))
@@ -143,6 +150,7 @@ class ImportSealedFile(Command):
             if offers := import_offers(uow, document, package):
                 cluster_input = _record_input(uow, document, paper, task, input_texts(offers))
                 for offer in offers:
+                    # Only a late input, on which the cluster must still decide, is linked to its offers.
                     offer.input_id = None if cluster_input.state == InputState.RECEIVED else cluster_input.id
         elif task is not None:
             _record_input(uow, document, paper, task, {"projects": f"{package.title} ฉบับที่ {package.edition_number}"})

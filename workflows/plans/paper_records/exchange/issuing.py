@@ -1,4 +1,8 @@
-"""Lists what a plan can send to other installations, and issues the files."""
+"""Lists what a plan can send to other installations, and issues the files.
+
+A file is a digitally signed PDF with an embedded data package. It carries the projects that a province offers for its
+cluster's plan, the cluster's answers to those offers, or an edition (version) of the plan.
+"""
 
 from __future__ import annotations
 
@@ -108,6 +112,7 @@ def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: st
         issued_at=uow.now,
         issued_by=uow.actor.id,
         data="",
+        # The print job fills in the size and the PDF.
         size=0,
         pdf=b"",
     )
@@ -171,5 +176,6 @@ def _content_files_by_edition(session: Session, document: Document) -> dict[int,
 
 
 def _official(read: UnitOfWork, actor: Actor, at: dt.datetime) -> Official:
+    """Return a user's name and official position at a given time."""
     name, posts = signature_lines(read, actor, at)
     return Official(name=name, capacity=" ".join(posts.splitlines()), at=at.isoformat())

@@ -1,4 +1,9 @@
-"""Turns a province's offers into the entries of a file, and those entries into offers to the cluster."""
+"""Turns a province's offers into the entries of a file, and those entries into offers to the cluster.
+
+An offer is a project that a province proposes for the joint plan of its cluster. If the two use different
+installations, the offers travel in an exchange file. The parameters `province` and `cluster` of type `Document` are
+their plans.
+"""
 
 from __future__ import annotations
 
@@ -82,6 +87,7 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: ExchangePackage) 
         raise TooManyOffers(most=MAX_OFFERS)
     for offer in changes.withdrawn:
         offer.state = OfferState.WITHDRAWN
+        # `turn` counts how often the offer was answered or withdrawn.
         offer.turn += 1
     current_offers = filter_current_offers(earlier_offers)
     offers = []
@@ -104,7 +110,10 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: ExchangePackage) 
 
 
 def _remove_from_inputs(session: Session, cluster: Document, province: str) -> None:
-    """Leave only current offers in the province's inputs. Each earlier file of offers has an input of its own."""
+    """Remove the names of withdrawn offers from the project lists that the cluster has received.
+
+    Each earlier file of offers has a `ClusterInput` with such a list.
+    """
     names = {offer.name for offer in sent_by(session, cluster, province)}
     paper_ids = select(ReceivedFile.paper_id).filter_by(
         document_id=cluster.id, sender=province, kind=PackageKind.OFFERS

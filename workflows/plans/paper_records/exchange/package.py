@@ -1,4 +1,8 @@
-"""The data that a file embeds. docs/reference/exchange-format.md describes it; any change needs a new `VERSION`."""
+"""The data that is embedded in a PDF for exchange between installations.
+
+A province offers projects for the joint plan of its cluster, the cluster answers, and either can send an edition
+(version) of its plan. docs/reference/exchange-format.md describes the format. Any change needs a new `VERSION`.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,9 @@ class AnswerOutcome(StrEnum):
     TAKEN = "taken"
     MERGED = "merged"
     DECLINED = "declined"
+    # Deferred to the cluster's next edition.
     KEPT = "kept"
+    # Accepted, but later removed from the cluster's plan.
     GONE = "gone"
 
 
@@ -37,6 +43,7 @@ class Official:
     """The person who issued a file or signed an edition."""
 
     name: str
+    # The person's official position.
     capacity: str
     at: str  # ISO 8601, with a time zone
 
@@ -50,10 +57,12 @@ class Official:
 class OfferEntry:
     """One offered project."""
 
+    # Identifies the offer, whereas `uid` identifies the project in the province's plan.
     reference: str
     uid: str
     edition: Positive
     note: str
+    # The codes of the provinces that benefit.
     provinces: tuple[str, ...]
     content: str  # a content file, which the embedded JSON holds as an object
 
@@ -68,13 +77,14 @@ class AnswerEntry:
     name: str
     outcome: AnswerOutcome
     reason: str = ""
+    # The cluster's project that took in the offer.
     into_uid: str = ""
     into_name: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EditionEntry:
-    """A whole edition. Both hashes refer to the sender's originals, not to the reduced `content`."""
+    """A whole edition. Both hashes refer to the sender's originals, because `content` omits private data."""
 
     number: Positive
     hash: str

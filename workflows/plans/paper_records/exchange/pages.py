@@ -1,4 +1,8 @@
-"""Builds the readable pages of an exchange file from its package, so that they match the embedded data."""
+"""Builds the readable pages of an exchange file from its package, so that they match the embedded data.
+
+An exchange file is a PDF for another installation. It carries the projects that a province offers for its cluster's
+plan, the cluster's answers, or an edition (version) of a plan.
+"""
 
 from __future__ import annotations
 
@@ -74,6 +78,7 @@ def _cover_rows(package: ExchangePackage) -> Iterator[list[Value]]:
 
 
 def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
+    """Yield a summary table and a brief for each offer. An empty list withdraws all unanswered offers."""
     yield Heading("บัญชีโครงการที่เสนอ")
     if not package.offers:
         yield "จังหวัดขอถอนข้อเสนอทั้งหมดที่กลุ่มจังหวัดยังไม่ได้พิจารณา"

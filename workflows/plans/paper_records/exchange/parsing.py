@@ -1,4 +1,8 @@
-"""Parses the embedded data as untrusted input. A valid seal proves who wrote it, but not that it is well formed."""
+"""Parses the data embedded in a PDF from another installation, as untrusted input.
+
+A valid digital signature proves who wrote the data, but not that it is well formed. Plan content in it consists of a
+frame (the plan, its unit and its years) and a tree of objects, each with its fields in `body`.
+"""
 
 from __future__ import annotations
 
@@ -127,6 +131,7 @@ def _parse_content(package: ExchangePackage, file: str) -> Content:
         for item in map(item_from_entry, fields["objects"]):
             _require(_IDENTIFIER.fullmatch(item.uid) and item.uid not in items, "objects.uid")
             parent_kind = None if item.parent is None else items[item.parent].body.kind
+            # `below` lists the kinds of parent that an object may have.
             _require(parent_kind in item.body.below, "objects.parent")
             items[item.uid] = Item(uid=item.uid, parent=item.parent, body=_validated_body(item.body))
         return Content(frame, items.values())
@@ -139,7 +144,8 @@ def _validated_body(body: Body) -> Body:
     if isinstance(body, Indicator) and body.baseline:
         body = replace(body, baseline=replace(body.baseline, citation=None))  # It cites the sender's catalogue.
     valid = validated_body(body)
-    return body if isinstance(body, Section) else valid  # Checking removes the results of live blocks.
+    # Validation would strip a chapter's computed charts and tables.
+    return body if isinstance(body, Section) else valid
 
 
 def _as_file(content: Content) -> str:

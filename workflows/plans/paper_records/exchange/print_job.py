@@ -1,4 +1,8 @@
-"""The job that prints an issued file, embeds its data and seals it."""
+"""The job that prints a PDF for another installation, embeds its data and signs it with the office seal.
+
+The office seal is the installation's digital signature. A file that carries an edition (version) of a plan also
+includes the plan book, which is printed from a `Manuscript`.
+"""
 
 from __future__ import annotations
 
@@ -90,13 +94,14 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
         return save
 
     def _reduced_manuscript(self, read: UnitOfWork, issued: IssuedFile) -> Manuscript:
-        """Return the book of the reduced content, without the annex of opinions."""
+        """Return the data for the plan book, without private content and without the annex of opinions."""
         document = read.session.get_one(Document, issued.document_id)
         if (content := find_sealed(read.session, document, issued.edition)) is None:
             raise NothingToIssue
         source = sealed_files(read.session, document, issued.edition, FileRole.CONTENT)[0]
         manuscript = book_manuscript(read.session, source, site=self._site, now=read.now)
         file = reduced_file(read.session, content).encode()
+        # `annual` is set only for an annual action plan, which has a book layout of its own.
         annual = manuscript.annual.reduced_to(file) if manuscript.annual else None
         return replace(manuscript, file=file, annex=(), annual=annual)
 

@@ -16,7 +16,8 @@ from workflows.plans.states import PlanLevel
 
 
 def partners_of(session: Session, document: Document, now: dt.datetime) -> list[str]:
-    """Return a province's external cluster, or a cluster's external members."""
+    """Return the codes of a province's cluster, or of a cluster's members, that work outside this installation."""
+    # A plan that was only recorded from its approval letter exchanges nothing.
     if document.is_registered:
         return []
     if document.level == PlanLevel.CLUSTER:

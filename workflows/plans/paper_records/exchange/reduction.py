@@ -15,7 +15,10 @@ from workflows.plans.content.objects.values import Block, Party
 
 
 def reduced_file(session: Session, content: Content) -> str:
-    """Return a content file without unreleased baselines, personal data, working notes and local identifiers."""
+    """Return content as JSON, without personal data, working notes, local identifiers and unpublished baselines.
+
+    A baseline is an indicator's starting value, which may come from the installation's catalogue of statistics.
+    """
     items = (
         Item(uid=item.uid, parent=item.parent, body=masked(without_local_fields(item.body)))
         for item in without_unreleased_baselines(session, content).items.values()
@@ -38,6 +41,7 @@ def without_local_fields(body: Body) -> Body:
 
 
 def _without_parameters(block: Block) -> Block:
+    """Drop the query parameters of a live block, which is a chart, map or table drawn from local statistics."""
     return replace(block, live=replace(block.live, parameters=())) if block.live else block
 
 

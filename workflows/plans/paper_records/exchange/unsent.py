@@ -1,4 +1,8 @@
-"""Finds the offers and answers that are not yet in a plan's latest exchange files."""
+"""Finds the offers and answers that are not yet in a plan's latest exchange files.
+
+An offer is a project that a province proposes for its cluster's plan. If the two use different installations, the
+province sends its offers in a file, and the cluster sends its answers in another.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def is_outdated(session: Session, document: Document, issued: IssuedFile) -> boo
 @once_per_reading
 def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
     """Return the ids of the offers that were made, withdrawn or answered after the last file for their recipient."""
+    # In a national installation, all provinces and clusters work online.
     if served_unit_code(session) == NATION:
         return set()
     document = session.get_one(Document, document_id)
