@@ -127,9 +127,8 @@ def find_consequence(
         PlanStep.done_at > rescheduling.at,
     )
     completed_steps = completed_steps.where(Document.unit == deadline.unit) if deadline.unit else completed_steps
-    if (
-        step := session.scalar(completed_steps.order_by(PlanStep.id).limit(1))
-    ) is not None and step.done_at is not None:
+    step = session.scalar(completed_steps.order_by(PlanStep.id).limit(1))
+    if step is not None and step.done_at is not None:
         return ReschedulingConsequence(ConsequenceKind.DONE, step.name, step.done_at, step.actor)
     if deadline.step == CUT_OFF:
         closed = select(Document).where(

@@ -420,8 +420,11 @@ def _cell_from_dates(
     """Return the cell of a finished stage from its start and end times, instead of from its tasks."""
     days_late = facts.days(late_from(due, started_at), ended_at, unit) if due is not None and due < ended_at else 0
     if was_overdue_on_arrival(due, started_at):
-        return BoardCell(stage.code, CellState.DONE, due, days_late, None, stage.name, arrived_overdue=True)
-    return BoardCell(stage.code, CellState.DONE_LATE if days_late else CellState.DONE, due, days_late, None, stage.name)
+        return BoardCell(
+            stage.code, CellState.DONE, due, days_late, task_id=None, task_name=stage.name, arrived_overdue=True
+        )
+    state = CellState.DONE_LATE if days_late else CellState.DONE
+    return BoardCell(stage.code, state, due, days_late, task_id=None, task_name=stage.name)
 
 
 def _with_skipped(cells: Sequence[BoardCell], *, ended: bool) -> tuple[BoardCell, ...]:

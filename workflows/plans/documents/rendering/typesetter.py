@@ -94,9 +94,8 @@ def _compile_document(
         except typst.TypstError as error:
             if "PDF/A" not in error.message:
                 raise
-            if not (
-                newly_missing := _characters_without_glyph(error.diagnostic) - missing
-            ):  # a custom template or font
+            newly_missing = _characters_without_glyph(error.diagnostic) - missing
+            if not newly_missing:  # A custom template or font prevents PDF/A.
                 report["not_archival"] = error.message
                 return attempt([])
             missing |= newly_missing  # a combination of characters that no single font has
