@@ -1,4 +1,10 @@
-"""The access table entries for the routes of process administration."""
+"""The access table entries for the routes of process administration.
+
+The access table lists who may use each route. `page_lines` names the roles for a page that is not about a specific
+object. `managed_lines` does so for a route about one object, and defaults to administrators. `CHECKED` means that the
+table's sample request is allowed but fails validation (422). `OVERSEERS` are administrators and auditors, and
+`CYCLE_DESK` is the national planning agency.
+"""
 
 from __future__ import annotations
 

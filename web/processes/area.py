@@ -1,4 +1,8 @@
-"""Declares the inbox, the task page and process administration to the web application."""
+"""Declares the inbox, the task page and process administration to the web application.
+
+An area is one feature of the application. The numbers in `Ordered` and `order` sort its entries among those of other
+areas, and a navigation page's `key` is its keyboard shortcut.
+"""
 
 from __future__ import annotations
 

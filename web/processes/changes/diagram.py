@@ -1,4 +1,8 @@
-"""Describes the differences between two versions of a diagram in sentences, for the person who approves them."""
+"""Describes the differences between two versions of a diagram in sentences, for the person who approves them.
+
+The engine reports each difference as a `Change`. Its `fact` is the name of the setting that changed, and its `source`
+and `target` are set only for a sequence flow. A mapping copies a variable into or out of a step.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ _DURATION_MESSAGES: Final = {
     True: _l("Less time for “%(step)s”: %(after)s instead of %(before)s"),
     False: _l("More time for “%(step)s”: %(after)s instead of %(before)s"),
 }
+# Matches the setting name of one half of a mapping, such as `outputs.budget.source`.
 _MAPPING: Final = re.compile(r"(?P<side>inputs|outputs|keeps)\.(?P<name>.+)\.(?P<half>source|target)", re.DOTALL)
 # Keyed by whether the mapping is an input and by whether it is new.
 _MAPPING_MESSAGES: Final = {
@@ -72,6 +77,7 @@ def _is_described_elsewhere(change: Change, before: VersionDescriber, after: Ver
     if match["side"] != "outputs":
         return False
     old_fields, new_fields = (version.answers(change.element_id).keys() for version in (before, after))
+    # An output that passes on a form field has the expression `=<field key>`.
     added, removed = (
         {(match["name"], f"={name}") for name in names} for names in (new_fields - old_fields, old_fields - new_fields)
     )
@@ -88,17 +94,17 @@ def _describe_mapping(change: Change, before: VersionDescriber, after: VersionDe
     step = change.element_id
     name = match["name"]
     label = after.answers(step).get(name) or before.answers(step).get(name) or name
-    facts = {"step": after.name(step), "what": label}
+    placeholders = {"step": after.name(step), "what": label}
     if change.before is None or change.after is None:
-        message = str(_MAPPING_MESSAGES[match["side"] == "inputs", change.before is None]) % facts
+        message = str(_MAPPING_MESSAGES[match["side"] == "inputs", change.before is None]) % placeholders
         return (
             message
             if change.after in (None, f"={name}")
             else f"{message}: {describe_setting_value(change.after or '')}"
         )
-    facts |= {"before": describe_setting_value(change.before), "after": describe_setting_value(change.after)}
+    placeholders |= {"before": describe_setting_value(change.before), "after": describe_setting_value(change.after)}
     return str(_CHANGE_MESSAGES[ChangeKind.CHANGED, False]) % (
-        facts | {"what": f"{setting_label(change.fact)} “{label}”"}
+        placeholders | {"what": f"{setting_label(change.fact)} “{label}”"}
     )
 
 
@@ -110,7 +116,7 @@ def _is_same_default_flow(change: Change, before: VersionDescriber, after: Versi
 
 def _describe_change(change: Change, before: VersionDescriber, after: VersionDescriber) -> ChangeDescription:
     """Describe one change. A flow into which steps were inserted is described as rerouted, not as removed."""
-    near = _nearest_common_step(change, before, after)
+    nearest_step_id = _nearest_common_step(change, before, after)
     if (
         change.kind is ChangeKind.REMOVED
         and change.target
@@ -121,10 +127,13 @@ def _describe_change(change: Change, before: VersionDescriber, after: VersionDes
             "to": before.name(change.target),
             "over": after.name(inserted_step),
         }
-        return ChangeDescription(ChangeKind.CHANGED, change.element_id, str(_REROUTED_MESSAGE) % names, near)
+        return ChangeDescription(ChangeKind.CHANGED, change.element_id, str(_REROUTED_MESSAGE) % names, nearest_step_id)
     element_id = "" if change.element_kind == "process" else change.element_id
     return ChangeDescription(
-        change.kind, element_id, _describe_mapping(change, before, after) or _change_text(change, before, after), near
+        change.kind,
+        element_id,
+        _describe_mapping(change, before, after) or _change_text(change, before, after),
+        nearest_step_id,
     )
 
 
@@ -138,6 +147,7 @@ def _nearest_common_step(change: Change, before: VersionDescriber, after: Versio
 
 
 def _change_text(change: Change, before: VersionDescriber, after: VersionDescriber) -> str:
+    """Return the sentence for a change of duration, a change of another setting, or an added or removed element."""
     version = before if change.kind is ChangeKind.REMOVED else after
     element_id = change.source or change.element_id
     step = version.name(element_id)
@@ -153,16 +163,18 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
                 "before": old_length,
                 "after": describe_setting_value(change.after or ""),
             }
-    facts = {"step": step, "to": version.name(change.target)}
+    placeholders = {"step": step, "to": version.name(change.target)}
     if change.fact:
-        facts |= {
+        placeholders |= {
             "what": setting_label(change.fact),
             "before": before.value(change.fact, change.before, element_id),
             "after": after.value(change.fact, change.after, element_id),
         }
-        if facts["before"] == facts["after"]:  # Both values have the same description, so show their raw text.
-            facts |= {"before": f"“{change.before}”", "after": f"“{change.after}”"}
-    message = str(_CHANGE_MESSAGES[change.kind, bool(change.target)]) % facts
+        if (
+            placeholders["before"] == placeholders["after"]
+        ):  # Both values have the same description, so show their raw text.
+            placeholders |= {"before": f"“{change.before}”", "after": f"“{change.after}”"}
+    message = str(_CHANGE_MESSAGES[change.kind, bool(change.target)]) % placeholders
     if change.kind is not ChangeKind.ADDED:
         return message
     details = version.when(change.element_id) if change.target else version.task(element_id)

@@ -1,4 +1,7 @@
-"""Describes one edit of a draft's files, for a user who undoes it or who was editing at the same time."""
+"""Describes one edit of a process draft, for a user who undoes it or who was editing at the same time.
+
+A bundle is a parsed process together with its forms and decision tables.
+"""
 
 from __future__ import annotations
 
@@ -27,15 +30,18 @@ def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> lis
     """Describe the changes between two states of a draft's files. A file on only one side was added or removed."""
     changed = [name for name in {**before, **after} if before.get(name) != after.get(name)]
     diagrams = [name for name in diagrams_in(changed) if name in before and name in after]
+    # Parse each set of files in place of the draft's stored files.
     old_bundles, new_bundles = (
         {bundle.process.id: bundle for bundle in read.drafts.bundles(draft_id, instead=files)}
         for files in (before, after)
     )
     changes: list[ChangeDescription] = []
-    for key, new_bundle in new_bundles.items():
-        if key in old_bundles and (process_changes := differences(old_bundles[key].process, new_bundle.process)):
+    for process_id, new_bundle in new_bundles.items():
+        if process_id in old_bundles and (
+            process_changes := differences(old_bundles[process_id].process, new_bundle.process)
+        ):
             changes += describe_diagram_changes(
-                process_changes, VersionDescriber(read, old_bundles[key]), VersionDescriber(read, new_bundle)
+                process_changes, VersionDescriber(read, old_bundles[process_id]), VersionDescriber(read, new_bundle)
             )
     for name in diagrams:
         with suppress(DeploymentRejected):

@@ -28,9 +28,9 @@ def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
         messages.append(_("Form “%(name)s” no longer asks for %(fields)s", name=name, fields=removed))
     for key, field in new.items():
         if key in old:
-            facts = {"name": name, "field": field.label or key}
+            placeholders = {"name": name, "field": field.label or key}
             messages += [
-                _("Form “%(name)s”, “%(field)s”: %(what)s", what=difference, **facts)
+                _("Form “%(name)s”, “%(field)s”: %(what)s", what=difference, **placeholders)
                 for difference in _differences(old[key], field)
             ]
     return messages or [_("Form “%(name)s” has different wording or validation", name=name)]

@@ -1,4 +1,4 @@
-"""Describes the differences between two versions of a decision table, rule by rule."""
+"""Describes the differences between two versions of a DMN decision table (a `Grid`), rule by rule."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def table_sentences(
 ) -> list[str]:
     """Describe the changes to the tables in a decision file. The content is None where the file does not exist.
 
-    `known` returns the variables that are available to a decision, given its ID.
+    `variables_for_decision` returns the variables that are available to a decision, given its ID.
     """
     try:
         old, new = ({grid.id: grid for grid in _grids(name, content)} for content in (before, after))
@@ -40,7 +40,7 @@ def _grids(name: str, content: bytes | None) -> Sequence[Grid]:
     return () if content is None else DecisionGrids(content, name).grids()
 
 
-def _differences(old: Grid, new: Grid, known: KnownValuesByName) -> Iterator[str]:
+def _differences(old: Grid, new: Grid, variables: KnownValuesByName) -> Iterator[str]:
     policies = [f"{grid.hit_policy} {grid.aggregation}".strip() for grid in (old, new)]
     if policies[0] != policies[1]:
         yield _("when several rules match, now: %(policy)s", policy=label(HIT_POLICIES, policies[1]))
@@ -52,32 +52,32 @@ def _differences(old: Grid, new: Grid, known: KnownValuesByName) -> Iterator[str
     before, after = (describe_cells(grid.outputs, [column.otherwise for column in grid.outputs]) for grid in (old, new))
     if before != after:
         yield _("when no rule matches, now: %(result)s", result=" · ".join(after))
-    yield from _rule_differences(old, new, known)
+    yield from _rule_differences(old, new, variables)
 
 
-def _rule_differences(old: Grid, new: Grid, known: KnownValuesByName) -> Iterator[str]:
+def _rule_differences(old: Grid, new: Grid, variables: KnownValuesByName) -> Iterator[str]:
     old_rules = {rule.id: (number, rule) for number, rule in enumerate(old.rules, start=1)}
     for number, rule in enumerate(new.rules, start=1):
         if rule.id not in old_rules:
-            yield _("rule %(number)s is new: %(rule)s", number=number, rule=_describe_rule(new, rule, known))
-        elif _describe_rule(old, old_rules[rule.id][1], known) != _describe_rule(new, rule, known):
-            facts = {
+            yield _("rule %(number)s is new: %(rule)s", number=number, rule=_describe_rule(new, rule, variables))
+        elif _describe_rule(old, old_rules[rule.id][1], variables) != _describe_rule(new, rule, variables):
+            placeholders = {
                 "number": number,
-                "before": _describe_rule(old, old_rules[rule.id][1], known),
-                "after": _describe_rule(new, rule, known),
+                "before": _describe_rule(old, old_rules[rule.id][1], variables),
+                "after": _describe_rule(new, rule, variables),
             }
-            yield _("rule %(number)s was “%(before)s”, is now “%(after)s”", **facts)
+            yield _("rule %(number)s was “%(before)s”, is now “%(after)s”", **placeholders)
     new_ids = {rule.id for rule in new.rules}
     for number, rule in old_rules.values():
         if rule.id not in new_ids:
-            yield _("rule %(number)s is removed: %(rule)s", number=number, rule=_describe_rule(old, rule, known))
+            yield _("rule %(number)s is removed: %(rule)s", number=number, rule=_describe_rule(old, rule, variables))
     old_order = [rule.id for rule in old.rules if rule.id in new_ids]
     if old_order != [rule.id for rule in new.rules if rule.id in old_rules]:
         yield _("the rules were reordered")
 
 
-def _describe_rule(grid: Grid, rule: GridRule, known: KnownValuesByName) -> str:
+def _describe_rule(grid: Grid, rule: GridRule, variables: KnownValuesByName) -> str:
     """Return a rule's conditions and results as readable text."""
-    conditions = describe_cells(grid.inputs, rule.inputs, known)
+    conditions = describe_cells(grid.inputs, rule.inputs, variables)
     results = describe_cells(grid.outputs, rule.outputs)
     return f"{' · '.join(conditions)} → {' · '.join(results)}"

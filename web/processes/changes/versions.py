@@ -45,6 +45,7 @@ def describe_file_changes(
         after: The new content, or None if the file was removed.
         known: Returns the variables that are available to a decision, given its ID.
     """
+    # A notification text is stored as `<message key>.<language>.txt`.
     message_key, _dot, language = file.removesuffix(".txt").partition(".")
     if file.endswith(".txt") and language and message_key in MESSAGE_TEXTS:
         about = f"{MESSAGE_TEXTS[message_key]} ({language})"

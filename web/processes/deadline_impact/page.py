@@ -1,4 +1,8 @@
-"""Prepares a draft's deadline impact for `processes/_deadline_impact.html`.
+"""Prepares a process draft's deadline impact for `processes/_deadline_impact.html`.
+
+The impact compares when plans reach their milestones under the current version and under the draft. It is calculated
+from the steps' due dates, and may also be calculated from durations observed in past cases. Slack is the number of
+working days to spare before a deadline.
 
 Positions on the time axis of the milestone chart are percentages, so labels keep their size on any screen.
 """
@@ -125,6 +129,7 @@ class ImpactView:
 
 def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Problem] = ()) -> ImpactView:
     """Calculate what deploying these processes would do to the deadlines."""
+    # The calculation uses only the plans that the current user may see.
     impact = bundles_impact(read, bundles, sight())
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
@@ -208,6 +213,7 @@ def _row(change: MilestoneChange) -> MilestoneRow:
 
 
 def _newly_undated(comparison: ScheduleComparison) -> list[StepDates]:
+    """Return the steps whose duration is unknown in the draft, unless it was already unknown before."""
     earlier = comparison.before.steps if comparison.before else ()
     already_undated = {(step.process_id, step.element_id) for step in earlier if step.source is DurationSource.UNKNOWN}
     undated = (step for step in comparison.after.steps if step.source is DurationSource.UNKNOWN)

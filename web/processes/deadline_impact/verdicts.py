@@ -1,4 +1,8 @@
-"""Summarises a comparison of two schedules in one sentence."""
+"""Summarises in one sentence how a process draft changes the schedule of the version in force.
+
+A milestone is a point that plans must reach by a deadline. Its slack is the number of working days to spare, which is
+negative if the deadline is missed.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,7 @@ from workflows.deadlines.impact.results import (
     ScheduleComparison,
 )
 
+# The code of the milestone at which a plan is submitted for national review.
 SUBMISSION: Final = "submission"
 
 
@@ -103,6 +108,7 @@ def _same_day_step(change: MilestoneChange) -> str:
 
 
 def _step_without_days(milestone: Milestone) -> str:
+    """Return the name of the last step before a milestone if it has a fixed due date and no days left, or else ""."""
     if not milestone.path.steps:
         return ""
     last = milestone.path.steps[-1]
@@ -114,12 +120,12 @@ def _days_that_fit(comparison: ScheduleComparison) -> str:
     before = comparison.before
     if before is None or any(milestone.missed for milestone in before.milestones):
         return ""
-    days = {
+    previous_days = {
         (step.process_id, step.element_id): step.days for step in before.steps if step.source is DurationSource.PERIOD
     }
     late = [step for step in comparison.after.steps if step.source is DurationSource.PERIOD and (step.slack or 0) < 0]
-    new = [step for step in late if (step.process_id, step.element_id) not in days]
-    causes = new or [step for step in late if step.days > days[step.process_id, step.element_id]]
+    new = [step for step in late if (step.process_id, step.element_id) not in previous_days]
+    causes = new or [step for step in late if step.days > previous_days[step.process_id, step.element_id]]
     if len(causes) != 1:
         return ""
     # A milestone's own task, such as the signature, keeps one day if it had any.
@@ -130,13 +136,13 @@ def _days_that_fit(comparison: ScheduleComparison) -> str:
     )
     slacks = [milestone.slack - 1 for milestone in had_slack if milestone.missed and _step_without_days(milestone)]
     name = translated(causes[0].name)
-    fitting = causes[0].days + min([causes[0].slack or 0, *slacks])
-    if fitting <= 0:
+    max_days = causes[0].days + min([causes[0].slack or 0, *slacks])
+    if max_days <= 0:
         return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))
     text: str = ngettext(
         "At most %(num)d working day fits for “%(name)s”.",
         "At most %(num)d working days fit for “%(name)s”.",
-        fitting,
+        max_days,
         name=name,
     )
     return text

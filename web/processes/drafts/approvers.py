@@ -1,4 +1,8 @@
-"""Determines who may approve a proposal, for the pages on which a draft is proposed."""
+"""Determines who may approve a proposal, for the pages on which a process draft is proposed.
+
+A draft needs the approval of an administrator who is not one of its authors. Editing or proposing a draft makes an
+administrator an author.
+"""
 
 from __future__ import annotations
 

@@ -44,7 +44,8 @@ class Comments:
 
     draft: Draft
     rows: Sequence[DraftComment]
-    steps: Mapping[str, tuple[str, str]]  # by id: file and name
+    steps: Mapping[str, tuple[str, str]]  # The diagram file and the name of each step, by step ID.
+    # The names of the people who commented or answered, by person ID.
     people: Mapping[str, str]
 
     @property
@@ -99,6 +100,7 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
     step = request.form.get("step", "")
 
     def write(uow: UnitOfWork) -> None:
+        # This raises an error if the draft does not exist.
         uow.drafts.get(draft_id)
         if not text or len(text) > MAX_COMMENT_LENGTH:
             raise _Refused(_("Write something, in at most 2,000 characters."))
@@ -147,6 +149,7 @@ def _add_comment(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
 
 
 def _answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
+    """Save the answer to a comment. Only the first answer counts, and repeating it has no effect."""
     row = next((row for row in _load_comments(uow, draft_id) if str(row.id) == comment_id), None)
     if row is not None and (row.answer, row.answered_by) == (text, uow.actor.id):
         return
@@ -159,9 +162,10 @@ def _answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) 
         raise _Refused(
             _("Somebody has answered this comment in the meantime. Your words appear below as a new comment.")
         )
-    about = _notification_key(row)
+    key_prefix = _notification_key(row)
+    # Close the notifications that asked for an answer.
     settle_proposal(
-        uow.session, approvers(uow.session, uow.now), key_prefix=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT
+        uow.session, approvers(uow.session, uow.now), key_prefix=key_prefix, now=uow.now, kind=MessageKind.DRAFT_COMMENT
     )
     _notify_about_comment(uow, row, {row.asked_by}, "answered", text)
 

@@ -1,4 +1,8 @@
-"""Helpers for the pages that edit one file of a draft: tracking the originating step, and saving changes."""
+"""Helpers for the pages that edit one form or decision table of a process draft.
+
+Users usually open such a page from a step of the diagram, the origin, which URL parameters identify. A `setting` is the
+name of the step's property that refers to the file, such as "form".
+"""
 
 from __future__ import annotations
 
@@ -16,6 +20,7 @@ from web.core.record_forms import Form
 from web.processes.text.diagrams import diagrams_in
 
 Files = Mapping[str, bytes]
+# The new content by file name. None deletes the file.
 Changes = Mapping[str, bytes | None]
 _ATTEMPTS: Final = 3
 _ORIGIN: Final = ("step", "file", "editor")

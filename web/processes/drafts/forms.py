@@ -28,6 +28,7 @@ class ProposalDetails(TypedDict):
     note: str
     effective_at: dt.datetime | None
     version_tag: str | None
+    # The legal change that allows the proposal, if one is needed.
     grounds: str
 
 
@@ -36,7 +37,7 @@ def proposal_form(
 ) -> BoundForm:
     """Return the submitted form, or a new one filled from the draft's last proposal.
 
-    With `grounds`, the form also asks for the legal change that allows the proposal.
+    With `ask_legal_grounds`, the form also asks for the legal change that allows the proposal.
     """
     form = PageForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
     return form.open(_last_proposal(read, draft) if draft else {}) if typed is None else form.submit({}, typed)
@@ -74,6 +75,7 @@ def _beginning_of(day: object) -> dt.datetime | None:
 
 @cache
 def _schema(_locale: str, *, grounds: bool) -> FormSchema:
+    """Build the form's schema. `_locale` is only a cache key, because the labels are translated."""
     grounds_field = {
         "type": "textarea",
         "key": "grounds",
@@ -95,6 +97,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
             "subtype": "date",
             "key": "effective",
             "dateLabel": _("Effective date (leave empty to take effect on approval)"),
+            # The limit is ten years ahead, and a date more than a year ahead needs confirmation.
             "saanphaen": {"earliest": TODAY, "latest": [years_away(10), years_away(1, ask=True)]},
         },
         {

@@ -1,4 +1,8 @@
-"""Labels for the states and events of drafts, and messages for failed proposals and approvals."""
+"""Labels for the states and events of process drafts, and messages for failed proposals and approvals.
+
+A draft that drops or alters a legally required step must cite its grounds: the change of law that allows it. A scenario
+is a saved test run, which is replayed before approval.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +64,7 @@ _MISSING_INPUT_MESSAGES: Final[dict[str, LazyString]] = {
 }
 _WITHOUT: Final = _l("omits “%(step)s”")
 _BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
+# Keyed by a finding's `how` fact, which says how the step was changed, or else by its validation rule.
 _VIOLATION_PHRASES: Final[dict[str, LazyString]] = {
     "out": _WITHOUT,
     "required_step_avoided": _WITHOUT,
@@ -93,6 +98,7 @@ def refusal_message(error: Exception) -> str:
 
 
 def _missing_input(error: Exception) -> str:
+    """Return the key in `_MISSING_INPUT_MESSAGES` for the input whose absence caused the error."""
     if isinstance(error, DraftOvertaken):
         return "merge"
     field = error.facts.get("field") if isinstance(error, InvalidArgument) else None

@@ -1,6 +1,8 @@
 """Handles a draft whose process has had a new version deployed since the draft was started.
 
-The author either merges the two or confirms a list of the changes that the draft undoes.
+The author either merges the two or confirms a list of the changes that the draft undoes. The engine calls such a draft
+overtaken and previews the merge in two ways: the newer version wins conflicts in `merged`, and the draft wins them in
+`own_first`.
 """
 
 from __future__ import annotations
@@ -48,6 +50,9 @@ def describe_newer_version(read: Reading, draft_id: int) -> NewerVersion | None:
 
 def catch_up(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str, str]) -> Draft:
     """Update a draft to the current version as the user chose, and record any undone changes in its history.
+
+    The answer `keep` is "whole" to keep the draft without merging, or "own" to let the draft win the conflicts. The
+    answer `newer` is the ID of the version that the user saw.
 
     Raises:
         InvalidArgument: The user has not chosen how to resolve a conflict, or has not confirmed undoing changes.

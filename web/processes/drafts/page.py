@@ -1,4 +1,8 @@
-"""Renders the list of drafts and the page of a single draft."""
+"""Renders the list of process drafts and the page of a single draft.
+
+A draft is an editable copy of a process. An administrator proposes it and, normally, another approves it. A draft that
+drops or alters a legally required step must cite its grounds: the change of law that allows it.
+"""
 
 from __future__ import annotations
 
@@ -48,9 +52,11 @@ class DraftPage:
     """Everything that the page of a draft shows."""
 
     draft: Draft
+    # The version from which the draft was started.
     base: ProcessDefinition | None
     deployed_versions: Sequence[ProcessDefinition]  # The versions that deploying the draft created.
     left_behind: Sequence[VersionUsage]  # Older versions that still have running instances.
+    # People's names by person ID.
     names: dict[str, str]
     events: Sequence[DraftEvent]
     problems: Sequence[DescribedProblem]
@@ -102,8 +108,8 @@ class DraftPage:
         return {problem.facts["name"]: problem for problem in self.problems if problem.needs_grounds}
 
 
-def list_page(refused: str = "") -> str:
-    """Render the list of drafts. `refused` explains why a new draft could not be started."""
+def list_page(error_message: str = "") -> str:
+    """Render the list of drafts. `error_message` explains why a new draft could not be started."""
     after = int_cursor("after", strict=True)
     show_all = request.args.get("all") == "1"
     states = () if show_all else _WAITING
@@ -116,7 +122,7 @@ def list_page(refused: str = "") -> str:
         page.sort(key=lambda draft: _ORDER.index(draft.state))
         return render_template(
             "processes/drafts.html",
-            refused=refused,
+            refused=error_message,
             drafts=page,
             editors=editors_of(read, [draft.id for draft in page]),
             names=names,
@@ -169,6 +175,7 @@ def draft_page(
         deadline_diagrams=diagram_urls(read, deadlines, draft_id, bundles) if deadlines else {},
         notes=step_notes(read, bundles) if page.touched else [],
         comments=comments_of(read, draft_id),
+        # The steps that are drawn in the lane of another role.
         strays=lanes_of(processes)["strays"],
         page=page,
         states=STATES,

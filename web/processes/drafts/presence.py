@@ -27,6 +27,7 @@ def present_at_draft(draft_id: int) -> str:
     """Record that the user has a draft open, and show who else has it open."""
 
     def record_presence(uow: UnitOfWork) -> list[str]:
+        # This raises an error if the draft does not exist.
         uow.drafts.get(draft_id)
         uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - PRESENCE_TIMEOUT))
         presence_key = {"draft_id": draft_id, "person_id": current_user.actor.id}

@@ -26,7 +26,10 @@ class StepNote:
 
 
 def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[StepNote]:
-    """Return the notes on all new steps, or on the step `only`."""
+    """Return the notes on all new steps, or on one step.
+
+    Only roles that administrators added are checked for vacancies.
+    """
     notes = list[StepNote]()
     roles = set[str]()
     for process in (bundle.process for bundle in bundles):

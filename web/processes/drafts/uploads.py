@@ -23,7 +23,7 @@ MAX_FILES = 100
 class VersionUpload:
     """The files of a new version by name, and what is wrong with them."""
 
-    seen: int = 0  # the newest version of any process when the page was opened
+    seen: int = 0  # The ID of the newest version of any process when the page was opened.
     files: dict[str, bytes] = field(default_factory=dict)
     errors: list[FormError] = field(default_factory=list)
 

@@ -1,7 +1,8 @@
 """The pages on which somebody begins and proposes a draft of a process, and a second person approves it.
 
 A draft begins from a version or, for a new process, from a diagram with only a start event. It gets a name that differs
-from the other drafts of its process, and its author is told about those drafts.
+from the other drafts of its process, and its author is told about those drafts. Its scenarios (saved test runs) must
+still give the expected results when it is proposed and approved.
 """
 
 from __future__ import annotations
@@ -157,6 +158,7 @@ def begin_draft() -> Response | tuple[str, int]:
         return list_page(str(_NO_DIAGRAM)), 422
     with reading() as read:
         for message in describe_other_drafts(read, draft):
+            # The category "due" displays the message as a warning.
             flash(message, "due")
     return redirect(url_for("processes.edit_draft", draft_id=draft.id), code=303)
 
@@ -173,6 +175,7 @@ def draft(draft_id: int) -> str:
 class DraftAction:
     """An action on a draft, and the message that confirms it."""
 
+    # Called with the unit of work, the draft's ID, the revision that the user saw, and their note.
     do: Callable[[UnitOfWork, int, int, str], Draft]
     done: LazyString
 
@@ -249,6 +252,7 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
     """Propose a draft for approval by a second person."""
     revision = request.form.get("revision", 0, type=int)
     with reading() as read:
+        # A draft that alters a legally required step must cite the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
         form = proposal_form(read, request.form.to_dict(flat=False), grounds=needs_grounds)
         if form.errors:

@@ -1,4 +1,8 @@
-"""Proposes uploaded or restored versions, which either await approval or take effect immediately."""
+"""Proposes uploaded or restored process versions, which either await approval or take effect immediately.
+
+These versions arrive complete, without passing through the editor. Their scenarios (saved test runs) must still give
+the expected results.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +43,7 @@ def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
 
     def create_proposal(uow: UnitOfWork) -> Draft:
         draft = propose(uow)
+        # A repeated request returns the first request's result, which may be out of date.
         return uow.drafts.get(draft.id) if uow.replayed else draft
 
     draft = transact(create_proposal)
@@ -46,6 +51,7 @@ def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
         try:
             require_scenarios(draft.id)
         except ScenariosChanged:
+            # The category "due" displays the message as a warning.
             flash(
                 _("It is proposed, but not in force: a scenario gives a different result. See below."),
                 "due",

@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 from engine import EventKind, with_layout
 from workflows.processes.definitions import building_block_files
 
+# The placeholders are the ID of the first step and the XML of the block's elements.
 _FILE: Final = (
     '<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"'
     ' xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><bpmn:process id="piece" isExecutable="true">'

@@ -1,6 +1,8 @@
 """Merges two users' concurrent edits of a step, field or table.
 
-Inputs that the user did not change take the other user's values. Only a part that both changed is a conflict.
+Each editor page carries a baseline: hashes of the values with which it was opened. Comparing the submitted and the
+stored values with it shows who changed what. Inputs that the user did not change take the other user's values. Only a
+part that both changed is a conflict.
 """
 
 from __future__ import annotations
@@ -31,7 +33,9 @@ class MergedInputs:
     clashes: frozenset[str]  # The parts that both users changed, to different values.
     taken: frozenset[str]  # The parts that only the other user changed.
     part: PartOfInput
+    # The hash of each submitted part, keyed by the hash of the part's name.
     typed: Mapping[str, str]
+    # Each part's earlier hash on the page and in the draft, keyed in the same way.
     before: Mapping[str, tuple[str, str]]
 
     def baseline_after_save(self, current: Inputs) -> str:
@@ -55,7 +59,7 @@ class MergedInputs:
 
 
 def field_of(name: str) -> str:
-    """Return the field of a form to which an input belongs."""
+    """Return the key of the form field to which an input belongs. A field's inputs are named `v:<key>[:...]`."""
     return name.split(":")[1] if name.startswith("v:") else ""
 
 
@@ -72,34 +76,34 @@ def baseline_for(shown: Inputs, part: PartOfInput = field_of) -> str:
 def merge_inputs(baseline: str, typed: Inputs, current: Inputs, part: PartOfInput = field_of) -> MergedInputs:
     """Merge submitted inputs with the draft's current values, which replace every part that the user left alone."""
     entries = (entry.split(".") for entry in baseline.split())
-    before = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
+    baseline_hashes = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
     submitted_hashes = _hash_parts(typed, part)
     current_hashes = _hash_parts(current, part)
-    touched = set[str]()
-    changed = set[str]()
+    changed_here = set[str]()
+    changed_in_draft = set[str]()
     identical = set[str]()
     for part_name in {part(name) for name in (*typed, *current)} - {""}:
         key = _short_hash(part_name)
         submitted_hash = submitted_hashes.get(key, "")
         current_hash = current_hashes.get(key, "")
-        page_baseline, draft_baseline = before.get(key, _EMPTY)
+        page_baseline, draft_baseline = baseline_hashes.get(key, _EMPTY)
         if submitted_hash != page_baseline:
-            touched.add(part_name)
+            changed_here.add(part_name)
         if current_hash != draft_baseline:
-            changed.add(part_name)
+            changed_in_draft.add(part_name)
         if submitted_hash == current_hash:
             identical.add(part_name)
-    inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in touched}
-    inputs |= {name: values for name, values in current.items() if part(name) not in touched}
-    clashes = (touched & changed) - identical
-    taken = changed - touched
+    inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in changed_here}
+    inputs |= {name: values for name, values in current.items() if part(name) not in changed_here}
+    conflicts = (changed_here & changed_in_draft) - identical
+    changed_by_other = changed_in_draft - changed_here
     return MergedInputs(
         inputs=inputs,
-        clashes=frozenset(clashes),
-        taken=frozenset(taken),
+        clashes=frozenset(conflicts),
+        taken=frozenset(changed_by_other),
         part=part,
         typed=submitted_hashes,
-        before=before,
+        before=baseline_hashes,
     )
 
 
@@ -130,4 +134,5 @@ def _short_hash(text: str) -> str:
 
 
 def _encode_baseline(hashes: Mapping[str, tuple[str, str]]) -> str:
+    """Encode a baseline as space-separated `key.page_hash.draft_hash` entries. Equal hashes are written once."""
     return " ".join(".".join([key, *dict.fromkeys(hash_pair)]) for key, hash_pair in hashes.items())

@@ -1,4 +1,9 @@
-"""Defines the button beside each finding in the diagram editor, which opens a field or fixes the problem."""
+"""Defines the button beside each finding in the diagram editor, which opens a field or fixes the problem.
+
+A finding is a violation of a validation rule, and its `facts` hold the details. This module only maps each rule to an
+instruction for the editor's JavaScript in `web/frontend/src/modeler`. `_field` takes the IDs of property panel fields,
+and `_clean` takes XML names. `_draw` names an operation in `redrawing.js`, and `_fix` one in `mending.js`.
+"""
 
 from __future__ import annotations
 
@@ -29,14 +34,13 @@ class FixAction(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Remedy:
-    """A quick fix, consisting of the action `action` and its arguments `of`.
-
-    `at` and `part` are keys in the finding's facts. They supply the element to fix and the setting concerned.
-    """
+    """A quick fix: an action of the editor's script, and its arguments."""
 
     action: FixAction
     of: tuple[str, ...] = ()
+    # The key of the fact that names the element to fix, if it is not the finding's own element.
     at: str = ""
+    # The key of the fact that names the setting concerned.
     part: str = ""
     then: tuple[str, ...] = ()  # The first of these fields that exists is opened afterwards.
     other: Remedy | None = None  # An alternative fix that is offered as well.
@@ -392,6 +396,7 @@ def _button(problem: DescribedProblem, remedy: Remedy) -> dict[str, object]:
         action = FixAction.NONE
         arguments = ()
     elif remedy is _DRAW_OUTCOME_FLOW:
+        # Draw a flow for an outcome that has none. Without a condition for it, open the task's form instead.
         flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
         action = action if facts["condition"] else _FORM.action
         arguments = flow_arguments if facts["condition"] else _FORM.of

@@ -42,6 +42,7 @@ from workflows.processes.step_edits import (
     same_assignee,
 )
 
+# The option of the role list that creates a new role.
 NEW_ROLE: Final = "+"
 
 
@@ -53,23 +54,27 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         files = read.drafts.files(draft_id)
     before = request.args.get("act") == "before"
     try:
-        outline = SelectedStep(files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", ""))
-        targets = outline.return_targets(before=before)
+        selected_step = SelectedStep(
+            files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", "")
+        )
+        targets = selected_step.return_targets(before=before)
     except (ChangeRefused, DeploymentRejected) as error:
         return _error_response(error)
-    names = {key: translated(element.name) or _("an unnamed step") for key, element in outline.process.elements.items()}
-    levels = role_levels(outline)
+    names = {
+        key: translated(element.name) or _("an unnamed step") for key, element in selected_step.process.elements.items()
+    }
+    levels = role_levels(selected_step)
     roles = [code for level in levels for code, role in current_role_names().roles.items() if role.level is level]
     html = render_template(
         "processes/_step_fields.html",
         before=before,
-        selected=names[outline.step.id],
-        has_assignee=bool(same_assignee(outline)),
+        selected=names[selected_step.step.id],
+        has_assignee=bool(same_assignee(selected_step)),
         roles={code: role_display_name(code) for code in roles if code not in WITHOUT_TASKS},
-        shared=outline.process.id in BOTH_LEVELS,
+        shared=selected_step.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: label for level, label in LEVELS.items() if level in levels},
-        dates=_calendar_of(outline.process.id),
+        dates=_calendar_of(selected_step.process.id),
         targets={target: _("A new correction step") if target == CORRECTION else names[target] for target in targets},
     )
     return jsonify(html=html)
@@ -135,6 +140,7 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
 
 
 def _due(form_data: Mapping[str, str]) -> str:
+    """Return the submitted due date as `<kind>:<days>`, as a step of the planning cycle's calendar, or "" for none."""
     kind = form_data.get("due_kind", "")
     if not kind or kind.startswith(CYCLE):
         return kind

@@ -1,4 +1,4 @@
-"""The page of the draft editor, and the requests that it sends while somebody draws.
+"""The page of the diagram editor for process drafts, and the requests that it sends while somebody draws.
 
 A save is merged with what others have saved in the meantime. The editor asks the user only if both have changed the
 same step.
@@ -123,7 +123,7 @@ def edit_draft(draft_id: int) -> str:
         diagrams = diagrams_in(files)
         file = chosen_diagram(files, request.args.get("file", ""))
         problems = read.deployments.check_proposed(files)
-        settings = {
+        editor_settings = {
             "file": file,
             "revision": draft.revision,
             "editable": draft.state is DraftState.EDITING,
@@ -131,13 +131,17 @@ def edit_draft(draft_id: int) -> str:
             "durations": UNITS,
             "functions": describe_functions(),
             "choices": choices_of(read, files, draft.process_id),
+            # The steps and settings that the editor must not change.
             "contract": editor_contract(read, draft.process_id or ""),
+            # Whether provinces and clusters share the process.
             "shared": draft.process_id in BOTH_LEVELS,
             "offices": {
                 "url": url_for("picking.search"),
+                # For each kind of office, a token that limits the office search to that kind.
                 "among": {kind: Offices(read, (kind,)).sealed for kind in IN_PROVINCES},
             },
             "levels": {code: str(role.level) for code, role in current_role_names().roles.items()},
+            # The process variables that expressions can use.
             "known": known_values_of_draft(read, draft_id).for_editor(),
             "pieces": blocks_for_editor(),
             "translations": diagram_translations(files[file]),
@@ -155,7 +159,7 @@ def edit_draft(draft_id: int) -> str:
             draft=draft,
             diagrams=diagrams,
             file=file,
-            settings=settings,
+            settings=editor_settings,
             pieces=READY_BLOCKS,
             is_for_all=draft.process_id in PLANNING and not serves_one_province(),
             comments=comments_of(read, draft_id),
@@ -181,6 +185,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
             winner = request.form.get("winner", "") if has_seen_revision else ""
             draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
         saved_files = uow.drafts.files(draft_id)
+        # `drop` names the forms of removed steps. They are deleted unless another step uses them.
         dropped = saved_files.keys() & request.form.get("drop", "").split("/")
         if dropped and (unused := dropped & unused_forms(saved_files)):
             draft = uow.drafts.save(draft_id, dict.fromkeys(unused), revision=draft.revision)
@@ -194,7 +199,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
         )
 
     try:
-        draft, problems, current_files, known, lanes = transact(save)
+        draft, problems, current_files, variables, lanes = transact(save)
     except (DraftChanged, DraftNotEditable, SameSteps) as error:
         with reading() as read:
             conflict = _conflict_details(read, read.drafts.get(draft_id))
@@ -213,7 +218,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
         revision=draft.revision,
         problems=findings,
         deadline=deadline,
-        known=known,
+        known=variables,
         lanes=lanes,
         merged=merged,
         stages=stages,
@@ -282,12 +287,14 @@ def diagram_translations(diagram: bytes) -> dict[str, str]:
 
 
 def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
+    """Render the buttons for the diagram's stages, which are groups of consecutive steps."""
     bundles = (bundle for bundle in read.drafts.bundles(draft_id) if file in bundle.files)
     stages = [stage for bundle in bundles for stage in labelled_stages(bundle.process)]
     return render_template("processes/_stage_buttons.html", stages=stages)
 
 
 def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
+    """Return the role that owns each lane, and the steps that are in another role's lane."""
     diagrams = {name: with_current_lane_names(files[name], current_role_names()) for name in diagrams_in(files)}
     return lanes_of(
         (bundle.process for bundle in read.drafts.bundles(draft_id, instead=diagrams)), lane_names(diagrams)

@@ -1,4 +1,7 @@
-"""The panel above a completed task of a case: the case's status, and whether the step was redone."""
+"""The panel above a completed task of a case: the case's status, and whether the step was redone.
+
+A case is an instance of a custom process, which is not about a plan. A `Contribution` is one panel of the task page.
+"""
 
 from __future__ import annotations
 

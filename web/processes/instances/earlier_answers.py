@@ -1,7 +1,8 @@
 """The panel above a task that shows the answers of earlier steps and any repairs.
 
-For a plan, the panel shows only what the office has added to the shipped process: extra steps, and extra fields in the
-shipped forms.
+For a plan, the panel shows only what the office has added to the shipped process (the one that comes with the
+application): extra steps, and extra fields in the shipped forms. A round is one pass through a step, which is repeated
+when work is returned for correction.
 """
 
 from __future__ import annotations
@@ -61,6 +62,7 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     if not is_involved:
         return None
     process = read.deployments.process(task.definition_id)
+    # `ORDER` lists the IDs of the shipped processes.
     is_shipped = task.process_id in ORDER
     if is_shipped and not added_steps(process):
         return None
@@ -74,6 +76,7 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     known_values = known_values_of_bundle(read.deployments.bundle(task.definition_id))
     names = element_names(process)
     latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _DONE}
+    # Each person is shown under the name that they had at the time.
     people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
     steps: list[EarlierStep] = []
     previous_round: list[EarlierStep] = []
@@ -95,17 +98,17 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
                 ).lines
             )
         section = steps
-        mark = ""
+        round_label = ""
         if entry.kind == _DONE and not is_multi_instance_step(process, entry.element_id or ""):
             if latest[entry.element_id] is not entry:
                 section = replaced_steps
-                mark = _("replaced since")
+                round_label = _("replaced since")
             elif entry.element_id == task.element_id:
                 section = previous_round
-                mark = _("previous round")
+                round_label = _("previous round")
         if lines:
             section.append(
-                EarlierStep(title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), mark)
+                EarlierStep(title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), round_label)
             )
     last = shown_entries[-1]
     is_returned = last is earlier_entries[0] and last.details.get("outcome") == "return"

@@ -1,4 +1,4 @@
-"""The table of repair requests."""
+"""The table of repair requests. A repair is an administrator's manual change to a running process instance."""
 
 from __future__ import annotations
 

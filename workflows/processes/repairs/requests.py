@@ -1,4 +1,9 @@
-"""Repair requests, which a second administrator either carries out or rejects with a reason."""
+"""Repair requests, which a second administrator either carries out or rejects with a reason.
+
+A repair is a manual change to a running process instance, such as skipping a step. In this module, `plan` is the list
+of those changes (`RepairPlan`), not a development plan. A token marks a point that the instance has reached in its
+diagram.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +35,8 @@ _RESUBMISSION_WINDOW: Final = dt.timedelta(minutes=2)
 
 
 class _RepairQueue(RequestQueue[RepairRequest]):
+    """The two-person approval queue for repairs. `facts` supplies the values for its notifications."""
+
     table = RepairRequest
     prefix = "repair"
 
@@ -56,11 +63,14 @@ class RepairRequested:
     reason: str
     state: RequestState
     asked_by: str
+    # The position in which the requester was working.
     capacity: str
     asked_at: dt.datetime
     answered_by: str | None
+    # The position in which the person who answered was working.
     answered_capacity: str
     answered_at: dt.datetime | None
+    # The comment that accompanies the answer, such as the reason for a rejection.
     note: str
 
     @property
@@ -153,8 +163,8 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None) -
             uow.repairs.expect_may("ask", plan.instance_id)
     except NotAuthorized as error:
         raise RequesterNotAuthorized(request_id=request_id) from error
-    alone = is_exempt_from_approval(uow.session, uow.actor.id)
-    verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=alone)
+    may_approve_alone = is_exempt_from_approval(uow.session, uow.actor.id)
+    verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=may_approve_alone)
     offer_unassignable_tasks(uow, plan.instance_id, reason=request.reason)
     return verdict
 
@@ -195,7 +205,7 @@ def request_of(session: Session, request_id: int) -> RepairRequested:
 def requests(
     session: Session, *, waiting: bool = False, instance_id: str = "", limit: int = 50, before: int | None = None
 ) -> Sequence[RepairRequested]:
-    """Return requests, the newest first."""
+    """Return requests, newest first. `waiting` selects pending ones, and `before` is a request ID for paging."""
     statement = select(RepairRequest.__table__).order_by(_R.id.desc()).limit(limit)
     if waiting:
         statement = statement.where(_R.state == str(RequestState.WAITING))

@@ -42,5 +42,6 @@ def offer_unassignable_tasks(uow: UnitOfWork, instance_id: str, *, reason: str) 
 
 
 def _formula(step: Element) -> str:
+    """Return the FEEL expression for a step's candidate groups, or "null" if the step has no such expression."""
     groups = step.user_task.candidate_groups if step.user_task is not None else None
     return groups.text if groups is not None and groups.is_feel else "null"

@@ -1,4 +1,8 @@
-"""Deploys a shipped process, or offers it as a draft where the office has customised the version in force."""
+"""Deploys a shipped process, or offers it as a draft where the office has customised the version in force.
+
+A shipped process comes with the application, and a release is one state of its files. "The office" is the organisation
+that runs this installation, and the version in force is the newest deployed one.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,8 @@ class KeptVersion:
     definition: ProcessDefinition
     draft: Draft | None = None
     is_new_draft: bool = False
-    conflicts: tuple[str, ...] = ()  # element ids and file names
+    # The IDs of the elements and the names of the files that could not be merged.
+    conflicts: tuple[str, ...] = ()
 
 
 def upgrade_all(
@@ -49,11 +54,11 @@ def customised_versions(uow: UnitOfWork) -> list[ProcessDefinition]:
     ]
 
 
-def deploy_if_missing(uow: UnitOfWork, process_id: str, files_of: Callable[[str], Files]) -> bool:
+def deploy_if_missing(uow: UnitOfWork, process_id: str, load_files: Callable[[str], Files]) -> bool:
     """Deploy a shipped process that has no version yet, and return whether it was missing."""
     if uow.deployments.find(process_id=process_id, limit=1):
         return False
-    upgrade(uow, process_id, files_of(process_id))
+    upgrade(uow, process_id, load_files(process_id))
     return True
 
 
@@ -76,6 +81,7 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
     draft = offered or uow.proposals.offer_update(
         customised.id, release, ancestor=current.release, title=_TITLE.format(name=customised.name or customised.key)
     )
+    # `overtaken` reports the parts that both the office and the release have changed.
     unmerged = uow.proposals.overtaken(draft.id) if draft else None
     conflicts = (*unmerged.parts, *unmerged.whole_files) if unmerged else ()
     return KeptVersion(customised, draft, is_new_draft=draft is not offered, conflicts=conflicts)

@@ -1,4 +1,8 @@
-"""Works out which shipped release the version in force derives from, and whether the office has changed it."""
+"""Works out which shipped release the version in force derives from, and whether the office has changed it.
+
+A release is the set of files of a process as it came with the application. Upgrades use this history to avoid
+overwriting the changes of the office that runs the installation.
+"""
 
 from __future__ import annotations
 
@@ -80,6 +84,7 @@ def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]
 
 
 def _definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition]:
+    """Yield all deployed versions of a process, newest first."""
     after = None
     while page := uow.deployments.find(process_id=process_id, after=after):
         yield from page

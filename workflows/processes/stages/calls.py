@@ -1,4 +1,4 @@
-"""The processes that the stages of a diagram call."""
+"""Finds the processes that a diagram calls, for the overview that groups a diagram's steps into stages."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""Divides any diagram into stages.
+"""Divides any diagram into stages, which are the groups of consecutive steps that an overview shows.
 
-A stage begins at a marked element, and every other element belongs to the stage of the element before it. Where a
-diagram has no marks, its main steps begin the stages.
+A stage begins at a marked element (see `marks`), and every other element belongs to the stage of the element before it.
+Where a diagram has no marks, its main steps begin the stages. Throughout, `order` maps each element ID, in reading
+order, to the IDs of the elements that lead to it.
 """
 
 from __future__ import annotations
@@ -59,9 +60,11 @@ def stages_of(process: Process) -> tuple[DiagramStage, ...]:
     }
     stages = []
     for index, code in enumerate(codes):
-        elements = tuple(key for key in order if stage_of[key] == code)
+        elements = tuple(element_id for element_id in order if stage_of[element_id] == code)
         follows = tuple(earlier for earlier in codes[:index] if (earlier, code) in links)
-        is_split = any(process.elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in order[elements[0]])
+        is_split = any(
+            process.elements[element_id].kind is ElementKind.PARALLEL_GATEWAY for element_id in order[elements[0]]
+        )
         stages.append(
             DiagramStage(
                 code=code,
@@ -77,22 +80,26 @@ def stages_of(process: Process) -> tuple[DiagramStage, ...]:
 
 def _starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the stage code of each element that begins a stage, and the names that the diagram gives to stages."""
-    starts, own_names = marks_of(process, order)
+    starts, custom_names = marks_of(process, order)
     names: dict[str, str] = {}
     if not starts:
-        unmarked = [process.elements[key] for key in takewhile(lambda key: key not in own_names, order)]
+        unmarked = [
+            process.elements[element_id]
+            for element_id in takewhile(lambda element_id: element_id not in custom_names, order)
+        ]
         steps = [step for step in unmarked if step.kind in _MAIN_STEPS and step.scope == process.id]
         steps = [step for step in steps if not _only_leads_back(process, step, list(order))]
+        # Take every nth step, so that there are at most MAX_UNMARKED_STAGES stages.
         for step in steps[:: math.ceil(len(steps) / MAX_UNMARKED_STAGES) or 1]:
             starts[step.id] = step.id
             names[step.id] = step.name or step.id
-    own_codes: dict[str, str] = {}
-    for element_id, name in own_names.items():
-        starts[element_id] = own_codes.setdefault(name, f"from-{element_id}")
+    custom_codes: dict[str, str] = {}
+    for element_id, name in custom_names.items():
+        starts[element_id] = custom_codes.setdefault(name, f"from-{element_id}")
         names[starts[element_id]] = name
     if not starts:
         return {next(iter(order)): process.id}, {process.id: process.name or process.id}
-    return {key: starts[key] for key in order if key in starts}, names
+    return {element_id: starts[element_id] for element_id in order if element_id in starts}, names
 
 
 def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
@@ -103,8 +110,9 @@ def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
 
 def _assign(process: Process, order: Mapping[str, list[str]], starts: Mapping[str, str]) -> dict[str, str]:
     """Return the stage code of every element, in reading order."""
-    position = {key: index for index, key in enumerate(order)}
+    position = {element_id: index for index, element_id in enumerate(order)}
     marked = dict(starts)
+    # A mark on the first step of a sub-process also applies to the sub-process itself.
     for element_id, code in starts.items():
         scope = process.elements[element_id].scope
         while scope in process.elements and _is_first_step(
@@ -125,4 +133,4 @@ def _assign(process: Process, order: Mapping[str, list[str]], starts: Mapping[st
 
 def _is_first_step(process: Process, before: list[str]) -> bool:
     """Return whether no task precedes a step in its sub-process, which then joins the step's stage."""
-    return not any(process.elements[key].kind.lower().endswith("task") for key in before)
+    return not any(process.elements[element_id].kind.lower().endswith("task") for element_id in before)

@@ -1,4 +1,9 @@
-"""Finds the elements of a diagram that are marked as the beginning of a stage."""
+"""Finds the elements of a diagram that are marked as the beginning of a stage.
+
+A stage is a group of consecutive steps in the overview of a diagram. Built-in stages have codes, most of which come
+from the stages of a plan's calendar (its schedule). An office can also begin a custom stage by naming it in the
+diagram.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +56,7 @@ _SHIPPED: Final[Mapping[str, Mapping[str, str]]] = {
         "results_due": "evaluation",
     },
 }
-"""Marks for shipped elements. They are kept by element ID, so that they also apply to versions already deployed."""
+"""Stage codes by process ID and element ID. They are outside the diagrams, so they apply to deployed versions too."""
 
 
 def overview_code(calendar_stage: str) -> str:
@@ -60,14 +65,14 @@ def overview_code(calendar_stage: str) -> str:
 
 
 def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the codes of the product's stages, and the names of an office's stages, each by element ID.
+    """Return the codes of built-in stages and the names of custom stages, each by element ID.
 
     A calendar stage begins only once. A later step with the same mark, such as the correction of a draft, stays in
     the stage that asks for it. A calendar stage that covers the whole diagram does not divide it.
     """
-    calendar = set(definitions.stages().values())
+    calendar_stages = set(definitions.stages().values())
     marks = {key: process.elements[key].properties.get(_MARK, "").strip() for key in order}
-    divides = len(calendar.intersection(marks.values())) > 1
+    has_several_stages = len(calendar_stages.intersection(marks.values())) > 1
     shipped = _SHIPPED.get(process.id, {})
     codes: dict[str, str] = {}
     names: dict[str, str] = {}
@@ -76,6 +81,6 @@ def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], di
             names[element_id] = name
         elif element_id in shipped:
             codes[element_id] = shipped[element_id]
-        elif mark in calendar and divides and overview_code(mark) not in codes.values():
+        elif mark in calendar_stages and has_several_stages and overview_code(mark) not in codes.values():
             codes[element_id] = overview_code(mark)
     return codes, names

@@ -26,6 +26,7 @@ def reading_order(process: Process) -> dict[str, list[str]]:
 
 
 def _successors(process: Process, element: Element) -> list[str]:
+    """Return the IDs that follow an element: its contents, boundary events, handlers, and flow or link targets."""
     targets = [process.flows[flow].target for flow in element.outgoing]
     if element.event_kind is EventKind.LINK and element.kind is ElementKind.INTERMEDIATE_THROW_EVENT:
         siblings = (process.elements[key] for key in process.children[element.scope])

@@ -1,4 +1,9 @@
-"""Determines which roles can do a new step at a place in a process, and builds their candidate groups."""
+"""Determines which roles can do a new step at a place in a process, and builds their candidate groups.
+
+A candidate group names the position that may take a task, as `role@unit`. It is usually a FEEL expression that reads
+the unit from a process variable, such as `="planner@" + unit`. A role's level is the kind of unit that has the role,
+such as a province.
+"""
 
 from __future__ import annotations
 
@@ -19,57 +24,62 @@ from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, 
 from workflows.processes.step_edits.edit import StepEditRefused
 from workflows.processes.step_edits.outline import SelectedStep
 
+# Captures the role and the rest of `"role@fixed-unit"` or `"role@" + variable`.
 _POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
 
 
-def role_levels(outline: SelectedStep) -> dict[UnitKind, str]:
+def role_levels(selected: SelectedStep) -> dict[UnitKind, str]:
     """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
-    process = outline.process
-    levels = dict[UnitKind, str]()
+    process = selected.process
+    # For each kind of unit, the part of the expression that follows the role.
+    unit_suffixes = dict[UnitKind, str]()
     kinds = unit_kinds_of(process)
-    for element in (outline.step, *process.elements.values()):
+    # Start with the units that tasks in the same scope already use.
+    for element in (selected.step, *process.elements.values()):
         groups = (
-            element.user_task.candidate_groups if element.user_task and element.scope == outline.step.scope else None
+            element.user_task.candidate_groups if element.user_task and element.scope == selected.step.scope else None
         )
         if groups is not None and element.multi_instance is None:
             match = _POSITION.fullmatch(groups.text.strip() if groups.is_feel else f'"{groups.text}"')
             if match and (role := find_role(match[1])):
-                levels.setdefault(role.level, match[2])
-    levels |= {kind: f'@" + {variable}' for variable, kind in kinds.items() if kind is not None}
+                unit_suffixes.setdefault(role.level, match[2])
+    unit_suffixes |= {kind: f'@" + {variable}' for variable, kind in kinds.items() if kind is not None}
+    # In a custom process, a variable whose kind of unit is not known may hold any of several kinds.
     if process.id not in {*PLANNING, *FEATURE_PROCESSES}:
         if kinds[UNIT] is None:
             for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
-                levels.setdefault(kind, f'@" + {UNIT}')
+                unit_suffixes.setdefault(kind, f'@" + {UNIT}')
         if kinds[OFFICE] is None and kinds[UNIT] in (None, UnitKind.PROVINCE):
             for kind in IN_PROVINCES:
-                levels.setdefault(kind, f'@" + {OFFICE}')
-    levels[UnitKind.NATION] = f'@{NATION}"'
-    templates = {kind: f'="{{role}}{unit}' for kind, unit in levels.items()}
+                unit_suffixes.setdefault(kind, f'@" + {OFFICE}')
+    unit_suffixes[UnitKind.NATION] = f'@{NATION}"'
+    templates = {kind: f'="{{role}}{unit}' for kind, unit in unit_suffixes.items()}
+    # These processes run for both provinces and clusters, so the expression must suit either level.
     if process.id in BOTH_LEVELS:
         shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
         return shared | {kind: template for kind, template in templates.items() if kind not in shared}
     return templates
 
 
-def same_assignee(outline: SelectedStep) -> str:
+def same_assignee(selected: SelectedStep) -> str:
     """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
-    step = outline.step
+    step = selected.step
     groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
     if groups is None:
         return ""
     return f"={groups.text}" if groups.is_feel else groups.text
 
 
-def assignee(outline: SelectedStep, code: str) -> str:
+def assignee(selected: SelectedStep, role_code: str) -> str:
     """Return the candidate group for a role. Without a role, it is that of the selected step.
 
     Raises:
         StepEditRefused: The role cannot work here.
     """
-    if not code and (current_group := same_assignee(outline)):
+    if not role_code and (current_group := same_assignee(selected)):
         return current_group
-    role = find_role(code)
-    levels = role_levels(outline)
-    if role is None or code in WITHOUT_TASKS or role.level not in levels:
-        raise StepEditRefused(f"Expected a role that can work in this process, but got {code!r}.", field="role")
-    return levels[role.level].format(role=code, level=role.level)
+    role = find_role(role_code)
+    templates = role_levels(selected)
+    if role is None or role_code in WITHOUT_TASKS or role.level not in templates:
+        raise StepEditRefused(f"Expected a role that can work in this process, but got {role_code!r}.", field="role")
+    return templates[role.level].format(role=role_code, level=role.level)

@@ -1,4 +1,4 @@
-"""The result of an edit, and the error for an edit that is not possible."""
+"""The result of inserting or removing a step in a process draft, and the error for an invalid edit."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ class Edit:
     """An edit that is not saved yet. Pass `changes` to `drafts.save`."""
 
     original: Mapping[str, bytes]
+    # The new content by file name. None deletes the file.
     changes: Mapping[str, bytes | None]
     step: str = ""  # the ID of the inserted task
     removed: tuple[Step, ...] = ()

@@ -1,4 +1,8 @@
-"""Inserts a step or an approval, complete with its form, gateway and return flow."""
+"""Inserts a step or an approval into a process draft, complete with its form, gateway and return flow.
+
+An approval is a task whose assignee either approves the work or returns it to an earlier task. A candidate group is the
+expression for the position that may take a task.
+"""
 
 from __future__ import annotations
 
@@ -52,59 +56,61 @@ def insert_step(
         ChangeRefused: Nothing can be inserted there.
         StepEditRefused: A setting of the new step is not valid.
     """
-    outline = SelectedStep(files, file, before or after)
+    selected = SelectedStep(files, file, before or after)
     name = " ".join(new.name.split())
     if not 0 < len(name) <= MAX_NAME or _NOT_XML.search(name):
         raise StepEditRefused(f"Expected a name of 1 to {MAX_NAME} printable characters.", field="name")
     if new.due and not _DUE.fullmatch(new.due):
         raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
-    candidate_group = assignee(outline, new.role)
-    if before and _depends_on_selected_step(outline, candidate_group):
+    candidate_group = assignee(selected, new.role)
+    if before and _depends_on_selected_step(selected, candidate_group):
         raise ChangeRefused(why="too_early")
-    flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
+    flows = [flow.id for flow in selected.flows(before=bool(before), approval=new.approval)]
     diagram = DiagramSteps(files[file], file)
     forms = dict[str, bytes]()
 
     def add_task(places: Sequence[str], title: str, group: str, due: str, *, approval: bool) -> tuple[str, str]:
+        """Insert a task with a new form at the given flows or step. Return its ID and its result variable."""
         key = _unused_key("approval" if approval else "step", {**files, **forms}, file, title)
         forms[f"{key}.form"] = templates.form(key, approval=approval)
         fragment = templates.fragment(key, approval=approval)
-        lane = _lane(diagram, outline.step.id, group, names)
+        lane = _lane(diagram, selected.step.id, group, names)
         task = diagram.insert(fragment, places[0], name=title, lane=lane, joining=places[1:])
         diagram.assign(task, "role", group)
         diagram.assign(task, "due", f'="{due}"' if due else "")
         return task, key
 
-    task, result = add_task(flows or [after], name, candidate_group, new.due, approval=new.approval)
+    task, result_variable = add_task(flows or [after], name, candidate_group, new.due, approval=new.approval)
     if new.approval:
-        target = _return_target(outline, new.return_to, before=bool(before))
+        target = _return_target(selected, new.return_to, before=bool(before))
+        # `ways` are a step's outgoing flows. An approval's only flow leads to its gateway.
         gateway = _step(diagram, task).ways[0].target
         return_flow = diagram.connect(gateway, task if target == CORRECTION else target)
-        diagram.decide(return_flow, f'={result}.outcome = "return"')
+        diagram.decide(return_flow, f'={result_variable}.outcome = "return"')
         diagram.rename(return_flow, templates.RETURN)
         if target == CORRECTION:
             add_task(
                 [return_flow],
                 templates.CORRECT,
-                same_assignee(outline) or candidate_group,
+                same_assignee(selected) or candidate_group,
                 _DEFAULT_DUE,
                 approval=False,
             )
     return Edit(files, {file: diagram.written(), **forms}, task)
 
 
-def _depends_on_selected_step(outline: SelectedStep, group: str) -> bool:
+def _depends_on_selected_step(selected: SelectedStep, group: str) -> bool:
     """Return whether a candidate group reads a result that only the selected service task gives."""
-    step = outline.step
-    others = (other for other in outline.process.elements.values() if other.id != step.id)
+    step = selected.step
+    others = (other for other in selected.process.elements.values() if other.id != step.id)
     results = {output.target for output in step.outputs} - {
         output.target for other in others for output in other.outputs
     }
     return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
 
 
-def _return_target(outline: SelectedStep, requested_target: str, *, before: bool) -> str:
-    targets = outline.return_targets(before=before)
+def _return_target(selected: SelectedStep, requested_target: str, *, before: bool) -> str:
+    targets = selected.return_targets(before=before)
     if requested_target and requested_target not in targets:
         raise StepEditRefused(
             f"Expected a return to one of {targets}, but got {requested_target!r}.", field="return_to"

@@ -1,4 +1,8 @@
-"""The surroundings of a step: its decision gateway, the flows before and after it, and where a return can lead."""
+"""The surroundings of a step: its decision gateway, the flows before and after it, and where a return can lead.
+
+The process editor uses this analysis to insert and remove steps. A task's outcome is the choice with which a user
+completes it, and a return is the outcome that sends work back to an earlier task for correction.
+"""
 
 from __future__ import annotations
 
@@ -41,8 +45,10 @@ class SelectedStep:
             raise ChangeRefused(why="unknown")
         self.process = process
         self.step = process.elements[step]
+        # The variables that each step passes on, by step ID.
         self._results = StepResults(process, files).outwards
         self._graph = ProcessGraph(process)
+        # The elements that an instance can reach without passing through the selected step.
         self._earlier = self._graph.reached(self._graph.leaving(step))
 
     def decision(self, task: Element) -> OutcomeBranching | None:
@@ -61,8 +67,10 @@ class SelectedStep:
                 }
                 if not condition_variables <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
                     break
-                onward = self._onward(task, element, flows)
-                return OutcomeBranching(element, onward, [flow for flow in flows if flow is not onward], recorders)
+                approved_flow = self._onward(task, element, flows)
+                return OutcomeBranching(
+                    element, approved_flow, [flow for flow in flows if flow is not approved_flow], recorders
+                )
             if element.kind is not ElementKind.SERVICE_TASK:
                 break
             if any(names_read(mapping.source.text) & results for mapping in element.inputs):
@@ -97,9 +105,11 @@ class SelectedStep:
 
         flows = self.flows(before=before, approval=True)
         sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
+        # Walk backwards to collect the user tasks from which the work can safely be repeated.
         tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
         tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
         earlier = [step_id for step_id in tasks if step_id in self._earlier]
+        # First choice: the tasks to which the selected step or an adjacent decision already returns work.
         previous = filter(None, (self.decision(elements[step_id]) for step_id in earlier))
         adjacent = (
             decision for decision in previous if decision.gateway.id in {*sources, *(flow.target for flow in flows)}
@@ -108,6 +118,7 @@ class SelectedStep:
         existing_targets = [
             flow.target for decision in decisions for flow in decision.others if '"return"' in _condition(flow)
         ]
+        # Second choice: the tasks that are separated from the approval only by gateways and decide nothing.
         nearest = walk_from(
             sources, lambda step_id: preceding(step_id) if elements[step_id].kind.endswith("Gateway") else ()
         )
@@ -128,6 +139,7 @@ class SelectedStep:
         )
 
     def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
+        """Return the flows to redirect to a step that is inserted before the selected one."""
         flows = [self.process.flows[flow] for flow in self.step.incoming]
         if not flows or (self.step.kind in _JOINS and len(flows) > 1):
             raise ChangeRefused(why="join" if flows else "start")
@@ -136,6 +148,7 @@ class SelectedStep:
         return [*first_pass, *(flow for flow in repeating if flow not in first_pass)]
 
     def _outgoing(self) -> list[SequenceFlow]:
+        """Return the flows to redirect to a step that is inserted after the selected one."""
         if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
             raise ChangeRefused(why="several" if self.step.outgoing else "end")
         decision = self.decision(self.step)

@@ -17,16 +17,17 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     Raises:
         ChangeRefused: The step does not exist, is the only start, or has several outgoing flows.
     """
-    outline = SelectedStep(files, file, step)
+    selected = SelectedStep(files, file, step)
     diagram = DiagramSteps(files[file], file)
     original = diagram.steps()
-    decision = outline.decision(outline.step)
+    decision = selected.decision(selected.step)
     if decision is not None:
         for flow in decision.others:
             diagram.disconnect(flow.id)
         for part in (decision.gateway.id, *decision.recorders):
             diagram.remove(part)
     diagram.remove(step)
+    # The starts are the elements to which no flow leads. `ways` are an element's outgoing flows.
     starts = {element.id for element in original if not element.attached_to} - {
         flow.target for element in original for flow in element.ways
     }
@@ -47,6 +48,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
 
 
 def _reached(steps: Sequence[Step], starts: Collection[str]) -> set[str]:
+    """Return the IDs that can be reached from `starts` through flows and boundary events."""
     following = {step.id: [flow.target for flow in step.ways] for step in steps}
     for step in steps:
         following.get(step.attached_to, []).append(step.id)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import Final
 
+# Thai labels: "Approve", "Return for correction" and "Correct according to the remarks".
 APPROVE: Final = "เห็นชอบ"
 RETURN: Final = "ส่งกลับแก้ไข"
 CORRECT: Final = "แก้ไขตามข้อสังเกต"

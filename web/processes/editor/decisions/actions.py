@@ -1,4 +1,8 @@
-"""The actions of the decision table editor: adding, removing and moving rules and columns, and pasting cells."""
+"""The actions of the decision table editor: adding, removing and moving rules and columns, and pasting cells.
+
+A `Grid` is a DMN decision table, and each rule is one row. Input cells hold conditions (tests) and output cells hold
+results. A `side` is either "inputs" or "outputs".
+"""
 
 from __future__ import annotations
 
@@ -29,6 +33,7 @@ _TOO_LONG: Final = _l(
 class ActionParams:
     """The input of an action: the target rule or column, the submitted form, and the known variables."""
 
+    # The ID of a rule or column or, for pasting, `cell:<rule ID>:<column ID>`.
     target: str
     typed: SubmittedForm
     known: KnownValuesByName
@@ -182,6 +187,7 @@ def _parse_pasted_rows(grid: Grid, params: ActionParams) -> tuple[list[list[str]
     return rows, None
 
 
+# Keyed by the action that the form submits. "" and "try" (test the table) leave its structure unchanged.
 TABLE_ACTIONS: Final[dict[str, TableAction]] = {
     "": TableAction(lambda grid, _params: grid, _l("Saved.")),
     "try": TableAction(lambda grid, _params: grid),

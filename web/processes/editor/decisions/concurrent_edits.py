@@ -1,4 +1,7 @@
-"""Merges two users' concurrent edits of a decision table, cell by cell."""
+"""Merges two users' concurrent edits of a decision table (a `Grid`), cell by cell.
+
+The page carries a baseline, the hashes of its initial values, which shows who changed which input.
+"""
 
 from __future__ import annotations
 
@@ -62,7 +65,7 @@ def _part(name: str) -> str:
     return name if name.partition(":")[0] in _KINDS else ""
 
 
-def _table_inputs(grid: Grid, known: KnownValuesByName) -> Iterator[tuple[str, str, str]]:
+def _table_inputs(grid: Grid, variables: KnownValuesByName) -> Iterator[tuple[str, str, str]]:
     """Yield the name, label and displayed value of each HTML input of a table."""
     yield "name", _("Decision name"), grid.name
     yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
@@ -75,7 +78,7 @@ def _table_inputs(grid: Grid, known: KnownValuesByName) -> Iterator[tuple[str, s
             _("When no rule matches"),
             format_cell(column.otherwise, column.type, is_test=False),
         )
-    choice_labels = {column.id: column_choice_labels(column, known) for column in grid.inputs}
+    choice_labels = {column.id: column_choice_labels(column, variables) for column in grid.inputs}
     label_template = _("Rule %(number)s: %(column)s", number="%(number)s", column="%(column)s")
     for number, rule in enumerate(grid.rules, start=1):
         cells = [*zip(grid.inputs, rule.inputs, strict=False), *zip(grid.outputs, rule.outputs, strict=False)]

@@ -1,4 +1,8 @@
-"""The decision table editor's page, with readable cells, validation results for each cell, and a trial run."""
+"""The decision table editor's page, with readable cells, validation results for each cell, and a trial run.
+
+A `Grid` is a DMN decision table in a process draft, and each rule is one row. Cells are stored as FEEL expressions and
+formatted for display. A trial run evaluates the table with values that the user enters.
+"""
 
 from __future__ import annotations
 
@@ -70,8 +74,9 @@ class TablePage:
     grid: Grid
     steps: Sequence[str]  # The steps that call the decision.
     others: Sequence[str]  # Other decisions in the same file, which a grid cannot show.
+    # The process variables that the table can read.
     known: KnownValuesByName
-    problems: Mapping[tuple[str, str], Sequence[DescribedProblem]]  # by rule and column
+    problems: Mapping[tuple[str, str], Sequence[DescribedProblem]]  # Keyed by rule ID and column ID.
     typed: SubmittedForm | None = None  # The submitted values that could not be saved.
     tried: TrialRunResult | None = None
     questions: Sequence[TrialRunInput] = ()
@@ -180,6 +185,7 @@ class TablePage:
 
     def render(self, **context: object) -> str:
         """Render the page."""
+        # `came` identifies the step from which the user opened the editor.
         return render_template("processes/decision.html", page=self, types=TYPES, came=origin(), **context)
 
     def _cells(self, rule: GridRule, number: int) -> Iterator[DecisionGridCell]:
@@ -230,8 +236,9 @@ def open_table_page(
         problem for problem in read.deployments.check_proposed(files) if problem.file == name
     ):
         problems_by_cell.setdefault(grids.place_of(problem.element_id), []).append(problem)
-    known = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(grid.id)}
-    for remark in remarks_on(grid, known):
+    variables = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(grid.id)}
+    # Add the findings of the table analysis as warnings, which do not block the draft.
+    for remark in remarks_on(grid, variables):
         remark_problem = DescribedProblem(
             "table_remark",
             refuses=False,
@@ -243,7 +250,7 @@ def open_table_page(
             remedy=remark.remedy,
         )
         problems_by_cell.setdefault((remark.rule, remark.column), []).append(remark_problem)
-    questions = trial_run_inputs(grid, known, tries)
+    trial_inputs = trial_run_inputs(grid, variables, tries)
     return TablePage(
         read=read,
         draft=draft,
@@ -251,11 +258,11 @@ def open_table_page(
         grid=grid,
         steps=used_at(files, "decision").get(grid.id, ()),
         others=grids.others(),
-        known=known,
+        known=variables,
         problems=problems_by_cell,
         typed=typed,
-        tried=None if tries is None else try_table(read, draft_id, grid, questions, known),
-        questions=questions,
+        tried=None if tries is None else try_table(read, draft_id, grid, trial_inputs, variables),
+        questions=trial_inputs,
     )
 
 

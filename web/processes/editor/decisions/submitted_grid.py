@@ -1,4 +1,8 @@
-"""Converts the submitted form of the decision table editor to a table with FEEL cells."""
+"""Converts the submitted form of the decision table editor to a table (a `Grid`) with FEEL cells.
+
+The editor shows each cell as readable text, while the DMN file stores a FEEL expression. `variables` describes the
+process variables that the table can read, including the labels of their choices.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ TYPES: Final[dict[str, LazyString]] = {
     DATE: _l("date"),
 }
 _TYPE_OF: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
+# The form submits this hit policy together with its aggregation, as in "COLLECT SUM".
 _COLLECT: Final = "COLLECT "
 MAX_CELL_LENGTH: Final = 2_000
 """The maximum number of characters in one cell."""
@@ -68,7 +73,7 @@ def typed_grid(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> Gr
     policy = policy if policy in HIT_POLICIES else f"{grid.hit_policy} {grid.aggregation}".strip()
     collects = policy.startswith(_COLLECT)
 
-    def typed_rule(rule: GridRule) -> GridRule:
+    def updated_rule(rule: GridRule) -> GridRule:
         def entered(column: GridColumn) -> str | None:
             return typed.get(cell_name(rule.id, column.id))
 
@@ -88,20 +93,20 @@ def typed_grid(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> Gr
         aggregation=policy.removeprefix(_COLLECT) if collects else "",
         inputs=inputs,
         outputs=outputs,
-        rules=tuple(map(typed_rule, grid.rules)),
+        rules=tuple(map(updated_rule, grid.rules)),
     )
 
 
-def _column(typed: SubmittedForm, column: GridColumn) -> GridColumn:
+def _column(form_data: SubmittedForm, column: GridColumn) -> GridColumn:
     names = ("label", "text", "type", "values")
-    attributes = {name: _submitted_text(typed, f"{name}:{column.id}", getattr(column, name)) for name in names}
+    attributes = {name: _submitted_text(form_data, f"{name}:{column.id}", getattr(column, name)) for name in names}
     return replace(column, **attributes)
 
 
-def _output(typed: SubmittedForm, before: GridColumn) -> GridColumn:
-    column = _column(typed, before)
+def _output(form_data: SubmittedForm, before: GridColumn) -> GridColumn:
+    column = _column(form_data, before)
     return replace(
-        column, otherwise=_cell(typed.get(otherwise_name(column.id)), before.otherwise, before, column, None)
+        column, otherwise=_cell(form_data.get(otherwise_name(column.id)), before.otherwise, before, column, None)
     )
 
 
@@ -111,12 +116,13 @@ def _fit_to_columns(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequ
 
 
 def _cell(
-    entered: str | None, text: str, before: GridColumn, after: GridColumn, known: KnownValuesByName | None
+    entered: str | None, text: str, before: GridColumn, after: GridColumn, variables: KnownValuesByName | None
 ) -> str:
     """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
-    is_test = known is not None
-    old_labels = column_choice_labels(before, known or {})
-    new_labels = column_choice_labels(after, known or {})
+    # Callers pass variables only for input cells, which hold tests (conditions).
+    is_test = variables is not None
+    old_labels = column_choice_labels(before, variables or {})
+    new_labels = column_choice_labels(after, variables or {})
     display_text = format_cell(text, before.type, is_test=is_test, labels=old_labels)
     if entered is None or (entered.strip() == display_text and (before.type, old_labels) == (after.type, new_labels)):
         return text
@@ -125,13 +131,13 @@ def _cell(
         after.type,
         is_test=is_test,
         labels=new_labels,
-        unit=unit_of(after, known or {}),
+        unit=unit_of(after, variables or {}),
     )
 
 
-def _submitted_text(typed: SubmittedForm, name: str, current: str) -> str:
+def _submitted_text(form_data: SubmittedForm, name: str, current: str) -> str:
     """Return an input's submitted text, or the current text if the input is absent or unchanged."""
-    entered = typed.get(name)
+    entered = form_data.get(name)
     if entered is None or entered.strip() == " ".join(current.split()):
         return current
     return validate_text_length(entered.strip(), MAX_CELL_LENGTH)

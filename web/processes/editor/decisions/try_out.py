@@ -69,22 +69,24 @@ def trial_run_inputs(grid: Grid, known: KnownValuesByName, typed: SubmittedForm 
 
 
 def try_table(
-    read: Reading, draft_id: int, grid: Grid, questions: Sequence[TrialRunInput], known: KnownValuesByName
+    read: Reading, draft_id: int, grid: Grid, trial_inputs: Sequence[TrialRunInput], known: KnownValuesByName
 ) -> TrialRunResult:
     """Evaluate a draft's table with the entered values, as a process would."""
     values: dict[str, object] = {}
-    for question in questions:
-        column = question.column
+    for trial_input in trial_inputs:
+        column = trial_input.column
         value = value_of(
-            question.typed,
+            trial_input.typed,
             column.type,
             lambda text: evaluate(text, {}),
             column_choice_labels(column, known),
             unit_of(column, known),
         )
+        # `CONTRACTS` lists the tables that the application itself evaluates.
         if value is None and column.type == YES_NO and grid.id in CONTRACTS:
             value = False  # the application never leaves these inputs empty
-        *parents, name = question.name.split(".")
+        # A dotted name, such as `project.budget`, becomes nested dictionaries.
+        *parents, name = trial_input.name.split(".")
         container = values
         for parent in parents:
             inner = container.setdefault(parent, {})

@@ -1,4 +1,8 @@
-"""The pages for creating, editing, trying, importing and exporting the decision tables of a draft."""
+"""The pages for creating, editing, trying, importing and exporting the decision tables of a process draft.
+
+A `Grid` is one DMN table. The editor autosaves, and merges a user's edits with those that others saved meanwhile. The
+origin (`came` in templates) is the diagram step from which the user opened the editor.
+"""
 
 from __future__ import annotations
 
@@ -93,30 +97,32 @@ def draft_decision(draft_id: int) -> ViewResult:
 @requires_role(ADMINISTRATOR)
 def save_decision(draft_id: int) -> ViewResult:
     """Save a table's submitted values, and optionally change its rules and columns or try it."""
-    typed = request.form
-    key = typed.get("decision", "")
-    action, _colon, target = typed.get("act", "").partition(":")
+    form_data = request.form
+    decision_key = form_data.get("decision", "")
+    action, _colon, target = form_data.get("act", "").partition(":")
     # On autosave, htmx also sends the last pressed button.
     action = action if action in TABLE_ACTIONS and not is_background_request() else ""
-    seen_hash = typed.get("over") or typed.get("draft_version", "")
+    # The form carries hashes of the table: `since` from when the page was opened, `draft_version` from its last save,
+    # and `over` for a conflicting state that the user chose to overwrite.
+    seen_hash = form_data.get("over") or form_data.get("draft_version", "")
     with reading() as read:
-        known = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(key)}
+        variables = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(decision_key)}
 
     warning = ""
     merged: MergedInputs | None = None
 
     def change(files: Files) -> Changes:
         nonlocal warning, merged
-        table = find_table(files, key)
+        table = find_table(files, decision_key)
         if table is None:
             raise ChangedMeanwhile
         name, grids, grid = table
-        merged = merge_table_inputs(typed, grid, known) if BASELINE_INPUT in typed else None
-        edited = typed_grid(_merged(typed, merged), grid, known)
+        merged = merge_table_inputs(form_data, grid, variables) if BASELINE_INPUT in form_data else None
+        edited = typed_grid(_merged(form_data, merged), grid, variables)
         has_conflict = edited != grid if merged is None else bool(merged.clashes)
-        if has_conflict and table_hash(grid, known) != (seen_hash if merged is None else typed.get("over")):
+        if has_conflict and table_hash(grid, variables) != (seen_hash if merged is None else form_data.get("over")):
             raise ChangedMeanwhile
-        params = ActionParams(target, typed, known)
+        params = ActionParams(target, form_data, variables)
         warning = paste_warning(edited, params) if action == "paste" else ""
         edited = TABLE_ACTIONS[action].do(edited, params)
         if edited == grid:
@@ -125,19 +131,21 @@ def save_decision(draft_id: int) -> ViewResult:
         return {name: grids.written()}
 
     try:
-        save_file_changes(draft_id, change, goes_on=not action and seen_hash != typed.get("since", ""))
+        # Successive saves from one page, without an action, are undone together.
+        save_file_changes(draft_id, change, goes_on=not action and seen_hash != form_data.get("since", ""))
     except (ChangedMeanwhile, DraftNotEditable):
-        return _conflict_response(draft_id, key, merged)
+        return _conflict_response(draft_id, decision_key, merged)
     if is_background_request() or action == "try":
         with reading() as read:
-            page = open_table_page(read, draft_id, key, tries=typed if action == "try" else None)
+            page = open_table_page(read, draft_id, decision_key, tries=form_data if action == "try" else None)
             return page.render() if action == "try" else _saved_response(page, merged)
     if warning:
+        # The category "due" displays the message as a warning.
         flash(warning, "due")
     elif TABLE_ACTIONS[action].done:
         flash(str(TABLE_ACTIONS[action].done), "done")
     anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
-    url = url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin(), _anchor=anchor)
+    url = url_for("processes.draft_decision", draft_id=draft_id, decision=decision_key, **origin(), _anchor=anchor)
     return redirect(url, code=303)
 
 
@@ -146,34 +154,40 @@ def save_decision(draft_id: int) -> ViewResult:
 def begin_decision(draft_id: int) -> ViewResult:
     """Create a decision table, and assign it to the step from which the user came."""
     origin_params = origin()
-    key = ""
+    decision_key = ""
     with reading() as read:
-        known = _known_at(read, draft_id, origin_params)
-        bound = _new_table_form(read, known).submit({}, request.form.to_dict(flat=False))
+        variables = _known_at(read, draft_id, origin_params)
+        bound = _new_table_form(read, variables).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
         return _render_list(draft_id, new=bound), 422
     answers = {name: str(value) for name, value in bound.values.items()}
-    input_column = next(column_for(value) for value in known if value.name == answers["asks"])
+    # The field `asks` is the first input variable, and `answers` is the name of the first result.
+    input_column = next(column_for(value) for value in variables if value.name == answers["asks"])
     output_column = GridColumn(label=answers["answers"], text=answers["answers"], type=TEXT)
 
     def begin(files: Files) -> Changes:
-        nonlocal key
+        nonlocal decision_key
         taken = {PurePath(name).stem for name in files} | {
             decision_id for name in files for decision_id in _ids_in(files, name)
         }
-        key = key_from_label(answers["name"], taken)
-        grids = DecisionGrids(new_decision(key, answers["name"]))
+        decision_key = key_from_label(answers["name"], taken)
+        grids = DecisionGrids(new_decision(decision_key, answers["name"]))
         (empty,) = grids.grids()
         rule = GridRule(inputs=("",), outputs=("",))
         grids.write(replace(empty, inputs=(input_column,), outputs=(output_column,), rules=(rule,)))
-        return {f"{key}{SUFFIX}": grids.written(), **assign_to_origin_step(files, origin_params, "decision", key)}
+        return {
+            f"{decision_key}{SUFFIX}": grids.written(),
+            **assign_to_origin_step(files, origin_params, "decision", decision_key),
+        }
 
     try:
         save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
         return _render_list(draft_id, new=bound, refused=str(conflict)), 409
     flash(_("Table created. Now add its rules."), "done")
-    return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin_params), code=303)
+    return redirect(
+        url_for("processes.draft_decision", draft_id=draft_id, decision=decision_key, **origin_params), code=303
+    )
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/import")
@@ -213,7 +227,7 @@ def remove_decision(draft_id: int) -> ViewResult:
     if name not in files or not name.lower().endswith(SUFFIX):
         return _render_list(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
     used = used_at(files, "decision")
-    if steps := [step for key in _ids_in(files, name) for step in used.get(key, ())]:
+    if steps := [step for decision_key in _ids_in(files, name) for step in used.get(decision_key, ())]:
         message = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
         return _render_list(draft_id, refused=message), 422
     save_file_changes(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
@@ -240,7 +254,7 @@ def _render_list(draft_id: int, *, new: BoundForm | None = None, refused: str = 
 
 
 def _describe_file(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileLine:
-    steps = [step for key in _ids_in(files, name) for step in used.get(key, ())]
+    steps = [step for decision_key in _ids_in(files, name) for step in used.get(decision_key, ())]
     try:
         grids = DecisionGrids(files[name], name)
     except DeploymentRejected:
@@ -261,9 +275,9 @@ def _known_at(read: Reading, draft_id: int, origin_params: Mapping[str, str]) ->
     return known_values_of_draft(read, draft_id).at(origin_params.get("step", ""))
 
 
-def _new_table_form(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
+def _new_table_form(read: Reading, variables: Sequence[KnownValue]) -> TaskForm:
     """Return the form for creating a table."""
-    values = choices([(value.name, value.label) for value in known])
+    values = choices([(value.name, value.label) for value in variables])
     hint = _("You can add more later.")
     fields = (
         text_field("name", _("Decision name"), longest=200),
@@ -273,18 +287,18 @@ def _new_table_form(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     return page_form(read, schema("decision", *fields))
 
 
-def _merged(typed: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:
+def _merged(form_data: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:
     if merged is None:
-        return typed
+        return form_data
     return MultiDict([(name, text) for name, texts in merged.inputs.items() for text in texts])
 
 
-def _conflict_response(draft_id: int, key: str, merged: MergedInputs | None) -> ViewResult:
+def _conflict_response(draft_id: int, decision_key: str, merged: MergedInputs | None) -> ViewResult:
     """Report a concurrent edit, showing both values of each conflicting input."""
     with reading() as read:
-        if find_table(read.drafts.files(draft_id), key) is None:
+        if find_table(read.drafts.files(draft_id), decision_key) is None:
             return _missing_table_response(draft_id)
-        page = open_table_page(read, draft_id, key, typed=_merged(request.form, merged))
+        page = open_table_page(read, draft_id, decision_key, typed=_merged(request.form, merged))
         context: dict[str, object] = {"stale": True}
         if merged is not None and page.editable:
             page = replace(page, clashes=merged.clashes)

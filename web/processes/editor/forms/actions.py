@@ -1,4 +1,8 @@
-"""Reads a request from the form editor and applies its action to the form."""
+"""Reads a request from the form editor and applies its action to the form.
+
+The editor lists the fields of one task form in a process draft, with the settings of one field open. A `part` is a
+field or group together with its position in the form.
+"""
 
 from __future__ import annotations
 
@@ -28,12 +32,16 @@ MAX_LABEL_LENGTH: Final = 300
 class EditorSubmission:
     """A request from the form editor: the open field, the state that the user saw, and an optional action."""
 
+    # The ID of the form.
     form: str
+    # The ID of the field whose settings are open.
     field: str
     seen: str  # The hash of the open field as the user last saw it.
     since: str  # The field's hash when the page was opened.
     action: str
+    # The ID of the field to which the action applies.
     target: str
+    # For "add": the new field's `kind`, its `label`, and the group that it goes `inside`.
     added: Mapping[str, str]
     taken: Collection[str] = ()  # The field keys that other forms use.
 
@@ -91,6 +99,7 @@ def read_submission() -> EditorSubmission:
     return EditorSubmission(
         form=form.get("form", ""),
         field=form.get("field", ""),
+        # `over` is the hash of a conflicting state that the user chose to overwrite.
         seen=form.get("over") or form.get("draft_version", ""),
         since=form.get("since", ""),
         # On autosave, htmx also sends the last pressed button.
@@ -102,8 +111,9 @@ def read_submission() -> EditorSubmission:
 
 def unsaved_values() -> list[DifferentLine]:
     """Return the values that the user submitted for a field that no longer exists."""
-    typed = [text for name, texts in request.form.lists() if name.startswith("v:") for text in texts if text]
-    return [DifferentLine(_("What you typed"), text, "") for text in typed]
+    # The names of the settings form's inputs start with `v:`.
+    entered_texts = [text for name, texts in request.form.lists() if name.startswith("v:") for text in texts if text]
+    return [DifferentLine(_("What you typed"), text, "") for text in entered_texts]
 
 
 def apply_submission(files: Files, submission: EditorSubmission, values: Settings | None) -> tuple[Changes, str]:
@@ -139,6 +149,7 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
             changed_keys[feel_name(key)] = feel_name(old_key) if old_key else ""
 
     def update_outputs(steps: DiagramSteps, step: str) -> None:
+        """Make a step pass on the new or renamed answers in its output mappings."""
         for new_name, old_name in changed_keys.items():
             steps.bring(step, new_name, before=old_name)
 

@@ -1,4 +1,8 @@
-"""Edits the earliest and latest allowed dates of a date field, as rows in the field's settings form."""
+"""Edits the earliest and latest allowed dates of a date field, as rows in the field's settings form.
+
+A limit is a reference `day` plus an offset in `days`. With `ask`, it only warns, and `say` is a custom message. Limits
+are stored under the `saanphaen` key of the field's JSON.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +93,7 @@ def _reference_dates(document: FormDocument, part: PlacedComponent) -> dict[str,
         for component in others
         if component.get("type") == "datetime" and component.get("subtype") != "time"
     }
-    known = {TODAY: str(_("today"))} | fields | day_names()
-    return known | {
-        limit.day: limit.day.removeprefix("=") for limit in _limits_of(part.component) if limit.day not in known
+    labels = {TODAY: str(_("today"))} | fields | day_names()
+    return labels | {
+        limit.day: limit.day.removeprefix("=") for limit in _limits_of(part.component) if limit.day not in labels
     }

@@ -1,4 +1,8 @@
-"""Edits a field's input options: its default value, pasting, and the checks that warn about or reject an answer."""
+"""Edits a field's input options: its default value, pasting, and the checks that warn about or reject an answer.
+
+A check has a FEEL condition (`when`), a message (`say`) and a flag that makes it reject the answer (`refuse`). Checks
+are stored under the `saanphaen` key of the field's JSON.
+"""
 
 from __future__ import annotations
 
@@ -91,6 +95,7 @@ def _check_to_json(row: CheckRow) -> dict[str, Any]:
 
 
 def _expressions(values: Mapping[str, object]) -> Iterator[tuple[str, str]]:
+    """Yield the settings key and the text of each FEEL expression that the user entered."""
     source = values.get("source")
     rows = values.get(CHECKS)
     if isinstance(source, str) and source:

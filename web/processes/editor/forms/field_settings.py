@@ -1,5 +1,8 @@
 """Shows the settings of one form field as a form of their own, and reads and writes them in the field's JSON.
 
+This is part of the editor for task forms. A `part` is a component (a field or group) with its position in the form. The
+HTML input of a setting is named `v:<setting>`.
+
 The user chooses a sentence that says when the field is shown. The JSON stores the opposite: when it is hidden.
 """
 
@@ -56,10 +59,13 @@ _SETTING_PATHS: Final[Mapping[str, tuple[str, ...]]] = {
     "subtype": ("subtype",),
     "not_past": ("disallowPassedDates",),
     "day_off": ("saanphaen", "dayOff"),
+    # The display condition.
     "shown": ("conditional", "hide"),
+    # The expression for the default value.
     "source": ("saanphaen", "source"),
     "paste": ("saanphaen", "paste"),
     "table": ("saanphaen", "table"),
+    # Whether the field is read-only.
     "said": ("saanphaen", "shown"),
 }
 """The path of each setting in a field's JSON. The label, key and options are handled separately."""
@@ -100,9 +106,11 @@ def submit_settings(
     return bound
 
 
-def _without_unit(typed: Mapping[str, Sequence[str]], unit: str) -> dict[str, list[str]]:
+def _without_unit(form_data: Mapping[str, Sequence[str]], unit: str) -> dict[str, list[str]]:
     """Return the submitted minimum and maximum of a number field with the field's unit removed."""
-    plain = {name: normalize_numbers(text, unit) for name in ("v:least", "v:most") for text in typed.get(name, ())[:1]}
+    plain = {
+        name: normalize_numbers(text, unit) for name in ("v:least", "v:most") for text in form_data.get(name, ())[:1]
+    }
     return {name: [text] for name, text in plain.items() if text.removeprefix("-").replace(".", "", 1).isdecimal()}
 
 

@@ -1,4 +1,8 @@
-"""The kinds of form components, with their labels and the initial JSON of a new component."""
+"""The kinds of form components, with their labels and the initial JSON of a new component.
+
+A component is a field, group or text in a form-js file. The outcome field holds the buttons with which a user completes
+a task, such as approve or return. Settings that form-js does not know are under the `saanphaen` key.
+"""
 
 from __future__ import annotations
 
@@ -129,6 +133,7 @@ def add_component(document: FormDocument, kind: str, label: str, inside: str, ta
 
 
 def _default_outcomes() -> list[Component]:
+    """Return the options of a new outcome field. `quiet` shows an option as a secondary button."""
     return_option = {"value": "return", "label": str(OUTCOMES["return"]), "reasonRequired": True, "quiet": True}
     return [{"value": "approve", "label": str(OUTCOMES["approve"])}, return_option]
 

@@ -24,6 +24,7 @@ _NO_FILE_NAME: Final = re.compile(r'[\\/:*?"<>|=%\x00-\x1f]|^\.')
 class FormName(Form):
     """The name of a form, which must differ from those that are `taken`."""
 
+    # The prefix of the HTML inputs' names, the same as in task forms.
     name_prefix = "v:"
     taken: Collection[str] = ()
 
@@ -64,7 +65,7 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
     @override
     def lock(self, uow: UnitOfWork) -> FormDocument:
-        """Return the present form. The draft's revision protects it from here on."""
+        """Return the form as it is stored now. No lock is needed, because saving checks the draft's revision."""
         files = uow.drafts.files(self.draft_id)
         return FormDocument(files[form_ids(files).get(self.present_name) or abort(404)])
 

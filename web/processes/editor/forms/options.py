@@ -1,4 +1,7 @@
-"""Edits the options of a choice field as rows, each with a label and a stored value."""
+"""Edits the options of a choice field as rows, each with a label and a stored value (its `code`).
+
+The options of an outcome field are the buttons that complete a task, and they have further settings.
+"""
 
 from __future__ import annotations
 
@@ -24,18 +27,18 @@ def options_field(kind: str, component: Component) -> Mapping[str, object] | Non
     if kind not in _WITH_OPTIONS or any(component.get(name) for name in _FROM_DATA):
         return None
     row = [text_field("label", _("Option label"), longest=300, required=False)]
-    folded = [text_field("code", _("Stored value"), longest=100, required=False)]
+    collapsed_fields = [text_field("code", _("Stored value"), longest=100, required=False)]
     if kind == OUTCOME:
         row.append(text_field("explain", _("What happens then"), longest=300, required=False))
-        folded.append({"type": "checkbox", "key": "reason", "label": _("A reason must be given")})
-        folded.append({"type": "checkbox", "key": "quiet", "label": _("Show as a secondary button")})
+        collapsed_fields.append({"type": "checkbox", "key": "reason", "label": _("A reason must be given")})
+        collapsed_fields.append({"type": "checkbox", "key": "quiet", "label": _("Show as a secondary button")})
     return {
         "type": LIST,
         "path": "options",
         "label": _("Options"),
         "description": _("Rows without a label are ignored."),
         "saanphaen": {"ordered": True},
-        "components": [*row, *({**field, "saanphaen": {"folded": "always"}} for field in folded)],
+        "components": [*row, *({**field, "saanphaen": {"folded": "always"}} for field in collapsed_fields)],
     }
 
 
@@ -76,7 +79,7 @@ def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
         options.append(_option(old_options.get(code, old_options.get(existing_code)), code, row))
     component["values"] = options
     if isinstance(component.get("saanphaen"), dict):
-        component["saanphaen"].pop("reasonRequiredFor", None)  # each option says it now
+        component["saanphaen"].pop("reasonRequiredFor", None)  # Each option now has its own `reasonRequired`.
 
 
 def _is_unchanged(row: OptionRow, current: OptionRow) -> bool:
@@ -85,6 +88,7 @@ def _is_unchanged(row: OptionRow, current: OptionRow) -> bool:
 
 
 def _option(before: object, code: str, row: OptionRow) -> Component:
+    """Return an option's JSON with a submitted row applied. `before` is None for a new option."""
     properties = dict(before) if isinstance(before, Mapping) else {"value": code if before is None else before}
     # The first operand puts the label first in the JSON, and the last one overrides the old label.
     option = {"label": row["label"]} | properties | {"label": row["label"]}

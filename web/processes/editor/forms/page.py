@@ -1,6 +1,7 @@
 """The page on which a form is edited. It shows the fields, the settings of one field, and a preview of the form.
 
-A field keeps its name if a diagram or a decision table reads its answer.
+The form is a task form in a process draft. A `part` is a component (a field or group) with its position in the form. A
+field cannot be renamed while a diagram or a decision table reads its answer.
 """
 
 from __future__ import annotations
@@ -92,12 +93,12 @@ class FormPage:
     @property
     def holders(self) -> list[FieldLine]:
         """The groups and lists into which a new field can be put."""
-        return [line for line in self.lines if line.part.component.get("type") in {GROUP, LIST}]
+        return [row for row in self.lines if row.part.component.get("type") in {GROUP, LIST}]
 
     @property
     def kinds(self) -> dict[str, str]:
         """The kinds of components that can be added. A form can have only one outcome field."""
-        present = {kind_of(line.part.component) for line in self.lines}
+        present = {kind_of(row.part.component) for row in self.lines}
         return {code: str(kind.label) for code, kind in KINDS.items() if code != OUTCOME or code not in present}
 
     @property
@@ -160,7 +161,8 @@ class FormPage:
         except FormSchemaError:
             return None
         form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example)
-        field_keys = {name_of(line.part.component) for line in self.lines}
+        field_keys = {name_of(row.part.component) for row in self.lines}
+        # Text placeholders for process variables show the variable's name as sample data.
         data = {name: f"‹{name}›" for name in _PLACEHOLDER.findall(content.decode()) if name not in field_keys}
         return form.open(data, None if typed is None else form.keep_declared(typed))
 
@@ -172,6 +174,7 @@ class FormPage:
             settings = open_settings(self.read, self.document, self.chosen)
         if about is None and self.chosen is None:
             about = FormProperties(self.draft.id, self.name, self.document)
+        # `about` is the form for the name and submit texts. `came` identifies the step from which the user came.
         return render_template(
             "processes/form.html", page=self, settings=settings, about=about, came=origin(), **context
         )
@@ -223,6 +226,7 @@ def _field_line(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[Pr
 
 
 def _example(_kind: str) -> Sequence[Option]:
+    """Return a sample option for the preview of a field that refers to a plan's file or edition."""
     return [Option(_("An example"), "example")]
 
 

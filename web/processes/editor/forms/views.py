@@ -1,4 +1,8 @@
-"""The pages for creating and editing the forms of a draft. Changes are saved automatically."""
+"""The pages for creating and editing the task forms of a process draft.
+
+The editor autosaves, and merges a user's edits with those that others saved meanwhile. The origin (`came` in templates)
+is the diagram step from which the user opened the editor.
+"""
 
 from __future__ import annotations
 
@@ -75,15 +79,16 @@ def save_form(draft_id: int) -> ViewResult:
         page = open_form_page(read, draft_id, submission.form, submission.field)
         if submission.field and page.chosen is None:
             return _conflict_response(page, unsaved_values())
-        # Its submitted settings are then ignored.
+        # The action "take" removes a field. If that is the open field, its submitted settings are ignored.
         is_removed = submission.action == "take" and submission.target == submission.field
-        typed = request.form.to_dict(flat=False)
+        form_data = request.form.to_dict(flat=False)
         merged = (
-            page.merge(request.form[BASELINE_INPUT], typed)
+            page.merge(request.form[BASELINE_INPUT], form_data)
             if BASELINE_INPUT in request.form and not is_removed
             else None
         )
-        bound = None if is_removed else page.submitted(typed if merged is None else merged.inputs)
+        bound = None if is_removed else page.submitted(form_data if merged is None else merged.inputs)
+        # `over` is the hash of a conflicting state that the user has seen and chosen to overwrite.
         if merged is not None and merged.clashes and request.form.get("over") != page.mark:
             return _conflict_response(page, page.difference(bound, merged.clashes), bound)
         if bound is not None and bound.errors:
@@ -107,6 +112,7 @@ def save_form(draft_id: int) -> ViewResult:
         save_file_changes(
             draft_id,
             change,
+            # Successive saves of one field by one user are undone together.
             goes_on=not submission.action and not changed_by_others and submission.seen != submission.since,
         )
     except (ChangedMeanwhile, DraftNotEditable):
@@ -115,11 +121,12 @@ def save_form(draft_id: int) -> ViewResult:
             return _conflict_response(page, page.difference(bound), bound)
     if is_background_request():
         with reading() as read:
-            return _saved_response(open_form_page(read, draft_id, submission.form, submission.field), merged, typed)
+            return _saved_response(open_form_page(read, draft_id, submission.form, submission.field), merged, form_data)
     if FORM_ACTIONS[submission.action].done:
         flash(str(FORM_ACTIONS[submission.action].done), "done")
     if submission.action == "take":
         for name in page.still_asked_for(submission.target):
+            # The category "due" displays the message as a warning.
             flash(_("Steps or tables still refer to “%(name)s”. Change them, or undo this.", name=name), "due")
     anchor = f"{submission.action}-{submission.target}" if submission.action in ("up", "down") else f"part-{next_field}"
     return _to_form(draft_id, submission.form, field=next_field or None, _anchor=anchor if next_field else None)
@@ -236,11 +243,11 @@ def _conflict_response(
     return page.render(settings=bound if page.chosen is not None else None, lines=differences), 409
 
 
-def _saved_response(page: FormPage, merged: MergedInputs | None, typed: Inputs) -> Response:
+def _saved_response(page: FormPage, merged: MergedInputs | None, form_data: Inputs) -> Response:
     """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
     context: dict[str, object] = {}
     if merged is not None:
-        others = page.difference(page.submitted(typed), merged.taken) if merged.taken else []
+        others = page.difference(page.submitted(form_data), merged.taken) if merged.taken else []
         context = {"began": merged.baseline_after_save(page.inputs), "others": others}
     html = render_template("processes/_form_state.html", page=page, came=origin(), **context)
     return autosave_response("form-editor", html, version=page.mark)

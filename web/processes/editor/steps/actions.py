@@ -1,4 +1,8 @@
-"""Defines the changes that the list editor can make to a diagram, and saves them."""
+"""Defines the changes that the list editor can make to a diagram, and saves them.
+
+The list editor shows a process draft as a list of steps, as an alternative to drawing. In its forms, `piece` names a
+building block, `way` a sequence flow, and `place` the position at which a step is inserted.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ from workflows.processes.step_edits import remove_step
 
 FormData = Mapping[str, str]
 MAX_NAME_LENGTH: Final = 255
+# The message for each reason (`why`) of a `ChangeRefused` error.
 REFUSALS: Final[dict[str, LazyString]] = {
     "unknown": _l("This step or path no longer exists. Nothing was changed."),
     "start": _l("This step cannot have incoming paths or be moved."),
@@ -148,6 +153,7 @@ def save_step_change(
         files = uow.drafts.files(draft_id)
         name = chosen_diagram(files, file)
         steps = DiagramSteps(files[name], name)
+        # Another user's save does not matter if the step still has the hash that the page recorded in `seen`.
         if str(draft.revision) != revision and form_data.get("seen") not in {step_hash(step) for step in steps.steps()}:
             raise DraftChanged(revision=draft.revision)
         if action.do is None:

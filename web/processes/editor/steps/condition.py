@@ -44,24 +44,26 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         row = page.line(form_data.get("step", ""))
         form = page.condition(row, condition_id)
         if form is None:
+            # The category "late" displays the message as an error.
             flash(str(REFUSALS["unknown"]), "late")
             return _to_step(draft_id, page.file, row.step.id)
         bound = form.submit(request.form.to_dict(flat=False))
         if bound.errors:
             return page.render_condition(row, condition_id, bound), 422
-        text, otherwise = form.condition_in(bound.values)
+        text, is_default_flow = form.condition_in(bound.values)
 
     def change(steps: DiagramSteps, _form_data: FormData) -> str:
+        # `asks` names the step's own condition settings. Any other condition ID is that of an outgoing flow.
         if condition_id in row.step.asks:
             steps.assign(row.step.id, condition_id, text)
         else:
             steps.rename(condition_id, str(bound.values.get("name") or ""))
-            steps.decide(condition_id, text, otherwise=otherwise)
+            steps.decide(condition_id, text, otherwise=is_default_flow)
         return row.step.id
 
-    onward = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
+    next_endpoint = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
     return save_step_change(
-        draft_id, {**form_data, "written": text}, StepAction(change, _l("Saved."), onward), form=bound
+        draft_id, {**form_data, "written": text}, StepAction(change, _l("Saved."), next_endpoint), form=bound
     )
 
 

@@ -1,4 +1,9 @@
-"""The fields of a due date in the list editor: days from the task's opening, or from a date of the cycle's calendar."""
+"""The form fields for a task's due date in the list editor of process drafts.
+
+A due date is a number of days after the task opens, a step of the planning cycle's calendar (`CYCLE`) with an optional
+offset, or a free expression (`OTHER`). The field `due_side` gives the offset's direction and kind of days, and
+`due_whose` the area whose holidays apply. HTML inputs are named `v:<field key>`.
+"""
 
 from __future__ import annotations
 
@@ -75,7 +80,7 @@ def due_from(values: Mapping[str, object]) -> str:
 
 
 def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
-    """Return the due date fields as a group, and add the options of their drop-down lists to `known`."""
+    """Return the due date fields as a group, and add the options of their drop-down lists to `form_values`."""
     areas = [choice for kind in _CALENDARS for choice in choices[f"unit-{kind}"]]
     known["due_step_choices"] = with_current_choice(choices["steps"], str(known.get("due_step") or ""))
     known["due_whose_choices"] = with_current_choice(areas, str(known.get("due_whose") or ""))
@@ -91,9 +96,9 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
         "before:calendar-days": _("calendar days before it"),
         "after:calendar-days": _("calendar days after it"),
     }
-    of_cycle = f'due_kind = "{CYCLE}"'
-    by_side = 'due_side != null and due_side != ""'
-    by_days = 'due_kind in ("working-days", "calendar-days")'
+    is_cycle_step = f'due_kind = "{CYCLE}"'
+    has_offset = 'due_side != null and due_side != ""'
+    is_day_count = 'due_kind in ("working-days", "calendar-days")'
     fields = [
         choice_field("due_kind", _("Due"), required=False, values=_options(kinds)),
         choice_field(
@@ -101,7 +106,7 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             _("Step of the calendar"),
             required=False,
             valuesKey="due_step_choices",
-            conditional=only_if(of_cycle),
+            conditional=only_if(is_cycle_step),
         ),
         choice_field(
             "due_side",
@@ -109,11 +114,11 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             hint=_("Leave it empty for the day itself."),
             required=False,
             values=_options(sides),
-            conditional=only_if(of_cycle),
+            conditional=only_if(is_cycle_step),
         ),
         {
             **days_field("due_days", _("Number of days")),
-            "conditional": only_if(f"{by_days} or ({of_cycle} and {by_side})"),
+            "conditional": only_if(f"{is_day_count} or ({is_cycle_step} and {has_offset})"),
         },
         choice_field(
             "due_whose",
@@ -121,7 +126,7 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             hint=_("Leave it empty for those of the unit whose plan or case it is."),
             required=False,
             valuesKey="due_whose_choices",
-            conditional=only_if(by_days),
+            conditional=only_if(is_day_count),
         ),
         {
             **text_field("due_text", _("Expression"), required=False, longest=1000),

@@ -1,6 +1,8 @@
-"""The form of one step, which sets its name, who does it and by when, or what the system does there.
+"""The form of one step of a process draft: its name, who does it and by when, or what the system does there.
 
-The role can depend on a result. The form then asks who does the step for each answer of that result.
+A task is assigned to a role at a unit (an area or office), written as a candidate group expression. The role can depend
+on a result, which is a variable from an earlier step that has a fixed set of answers. The form then asks who does the
+step for each answer.
 """
 
 from __future__ import annotations
@@ -74,17 +76,17 @@ MAX_TEXT_LENGTH: Final = 5000
 
 def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return a step's form, filled with its settings from the diagram."""
-    known, fields = _values_and_fields(step, choices, results)
-    return _mark_needed_fields(page_form(read, schema("step", *fields)).open(known))
+    form_values, fields = _values_and_fields(step, choices, results)
+    return _mark_needed_fields(page_form(read, schema("step", *fields)).open(form_values))
 
 
 def submit_form(
     read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
 ) -> BoundForm:
     """Return a step's form with the submitted values and their errors."""
-    known, fields = _values_and_fields(step, choices, results)
+    form_values, fields = _values_and_fields(step, choices, results)
     typed, wrong_unit = strip_due_unit(typed)
-    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(known, typed))
+    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(form_values, typed))
     if step.kind is not ElementKind.USER_TASK:
         return bound
     needed = required_due_field(bound.values)
@@ -99,11 +101,15 @@ def submit_form(
     role = str(bound.values.get("role") or "")
     unit = str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())
-    usual = usual_unit(role) if level_of(role) else ""
+    default_unit = usual_unit(role) if level_of(role) else ""
     office = str(bound.values.get("office") or "")
     if office and get_unit(read.session, office).kind != level_of(role):
         add_error(bound, "office", _("This office has no such role. Choose another office, or another role."))
-    elif unit and not (usual and unit in {usual, NATION}) and all(choice["value"] != unit for choice in units):
+    elif (
+        unit
+        and not (default_unit and unit in {default_unit, NATION})
+        and all(choice["value"] != unit for choice in units)
+    ):
         add_error(
             bound,
             "unit",
@@ -135,10 +141,12 @@ def settings_from(
             settings["role"] = current_role if is_unchanged else for_both_levels(settings["role"])
         settings["role"] = by_result_from(values, current_role, results) or settings["role"]
         settings["due"] = due_from(values)
+        # The setting `ladder` names the escalation policy.
         settings["ladder"] = str(values.get("ladder") or "")
     if step.event is EventKind.MESSAGE:
         settings |= {name: str(values.get(name) or "") for name in ("message", "key")}
     if values.get("time") is not None:
+        # `whole` marks a statutory period, which does not end on a holiday.
         settings["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
         settings["at"] = AT_DUE if values.get("at_due") is True else ""
@@ -160,7 +168,7 @@ def _values_and_fields(
     step: Step, choices: Choices, results: Sequence[KnownValue]
 ) -> tuple[dict[str, object], list[Mapping[str, object]]]:
     """Return the initial values of a step's form, including its drop-down options, and the form's fields."""
-    known: dict[str, object] = {"name": step.name, **step.settings}
+    form_values: dict[str, object] = {"name": step.name, **step.settings}
     fields: list[Mapping[str, object]] = [
         text_field("name", _("Name"), longest=MAX_NAME_LENGTH, required=False),
     ]
@@ -174,40 +182,43 @@ def _values_and_fields(
     if step.kind is ElementKind.USER_TASK and (assignment := _role_and_unit(step)):
         role, unit = assignment
         unit_key = "office" if role in _AT_OFFICES else "unit"
-        known |= {"role": role, unit_key: "" if unit == OFFICE else unit}
+        form_values |= {"role": role, unit_key: "" if unit == OFFICE else unit}
     for name in _PICKED_SETTINGS.get(step.kind, ()):
         if name != "role":
-            fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
+            fields.append(_picker(name, labels[name], choices[_LISTS[name]], form_values))
         else:
-            by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], known)
-            fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
-            fields += _unit_fields(choices, known)
+            by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], form_values)
+            fields += [
+                _picker(name, labels[name], [*choices["roles"], *result_choices(results)], form_values),
+                *by_answer,
+            ]
+            fields += _unit_fields(choices, form_values)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         fields.append(text_field("result", _("Name of the result"), required=False, longest=100))
     if step.kind is ElementKind.USER_TASK:
-        known |= due_field_values(step.settings.get("due", ""))
-        fields.append(due_field_group(known, choices))
+        form_values |= due_field_values(step.settings.get("due", ""))
+        fields.append(due_field_group(form_values, choices))
         hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
-        fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], known, hint=hint))
+        fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], form_values, hint=hint))
     if step.event is EventKind.MESSAGE:
-        fields.append(_picker("message", _("Message"), choices["messages"], known))
+        fields.append(_picker("message", _("Message"), choices["messages"], form_values))
         hint = _("Used to match a message to the case that is waiting for it.")
-        fields.append(_picker("key", _("Relates to"), choices["keys"], known, hint=hint))
+        fields.append(_picker("key", _("Relates to"), choices["keys"], form_values, hint=hint))
     if step.event is EventKind.TIMER:
-        fields += _wait_fields(step, known)
+        fields += _wait_fields(step, form_values)
     if step.kind in ACTIVITY_KINDS:
         documentation = text_field(
             "documentation", _("Description and purpose"), longest=MAX_TEXT_LENGTH, required=False
         )
-        fields += [{**documentation, "type": "textarea"}, *_law_fields(choices, known)]
-    return known, fields
+        fields += [{**documentation, "type": "textarea"}, *_law_fields(choices, form_values)]
+    return form_values, fields
 
 
-def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
+def _unit_fields(choices: Choices, form_values: dict[str, object]) -> list[Mapping[str, object]]:
     """Return the fields for a role's unit: a list of areas, and an office search for roles within a province."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
     unit = _picker(
-        "unit", _("In which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or case it is.")
+        "unit", _("In which unit"), areas, form_values, hint=_("Leave it empty for the unit whose plan or case it is.")
     )
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),
@@ -220,34 +231,34 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
     return [{**unit, "conditional": no_area}, {**office, "conditional": only_if(f"role != null and {at_office}")}]
 
 
-def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
+def _law_fields(choices: Choices, form_values: dict[str, object]) -> list[Mapping[str, object]]:
     """Return radio buttons that show each legal basis in full, and a text field for a different one."""
-    present = str(known.get("law") or "")
-    laws = with_current_choice(choices["laws"], present)
+    current_law = str(form_values.get("law") or "")
+    laws = with_current_choice(choices["laws"], current_law)
     extra_options: list[PickerOption] = [
         {"value": NO_LAW, "label": _("Not given")},
         {"value": OTHER_LAW, "label": _("Other (enter your own)")},
     ]
-    known |= {"law": present or NO_LAW, "law_choices": [extra_options[0], *laws, extra_options[1]]}
+    form_values |= {"law": current_law or NO_LAW, "law_choices": [extra_options[0], *laws, extra_options[1]]}
     picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
     other = text_field("other_law", _("Another legal basis"), longest=1000)
     conditional = only_if(f'law = "{OTHER_LAW}"')
     return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": conditional}]
 
 
-def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, object]]:
+def _wait_fields(step: Step, form_values: dict[str, object]) -> list[Mapping[str, object]]:
     """Return the fields for a timer's duration, or none if only an expression can represent it."""
     wait = read_wait(step.settings.get("time", "P0D"))
     if wait is None:
         return []
-    known |= {"time": wait[0], "whole": wait[1]}
+    form_values |= {"time": wait[0], "whole": wait[1]}
     statutory_label = _("A statutory period: where its last day is a holiday, it ends on the next working day")
     fields = [
         days_field("time", _("Days to wait"), required=True),
         {"type": "checkbox", "key": "whole", "label": statutory_label},
     ]
     if step.attached_to:
-        known["at_due"] = step.settings.get("at") == AT_DUE
+        form_values["at_due"] = step.settings.get("at") == AT_DUE
         at_due = _("On the step's due date (the number of days is used only if it has none)")
         fields.append({"type": "checkbox", "key": "at_due", "label": at_due})
     return fields
@@ -260,10 +271,10 @@ def _role_and_unit(step: Step) -> tuple[str, str] | None:
 
 
 def _picker(
-    name: str, label: str, choices: Sequence[PickerOption], known: dict[str, object], *, hint: str = ""
+    name: str, label: str, choices: Sequence[PickerOption], form_values: dict[str, object], *, hint: str = ""
 ) -> Mapping[str, object]:
-    """Return a drop-down field, and add its options to `known`. They always include the diagram's present value."""
-    known[f"{name}_choices"] = with_current_choice(choices, str(known.get(name) or ""))
+    """Return a drop-down field, and add its options, including the diagram's present value, to `form_values`."""
+    form_values[f"{name}_choices"] = with_current_choice(choices, str(form_values.get(name) or ""))
     return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")
 
 
@@ -278,7 +289,7 @@ def result_choices(results: Sequence[KnownValue]) -> list[PickerOption]:
 def result_fields(
     present: str, results: Sequence[KnownValue], roles: Sequence[PickerOption], known: dict[str, object]
 ) -> list[Mapping[str, object]]:
-    """Return a role field for each answer of each result, and add the fields' values to `known`.
+    """Return a role field for each answer of each result, and add the fields' values to `form_values`.
 
     A result's fields are shown only while that result is selected.
     """
@@ -314,11 +325,11 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
     variable = results[number]
     previous = _assignment_by_result(results[number], present)
 
-    def group_for(key: object, was: str) -> str:
+    def group_for(key: object, previous_group: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
-        previous_role, previous_unit = read_assignee(was) or ("", "")
+        previous_role, previous_unit = read_assignee(previous_group) or ("", "")
         # An explicitly named unit is preserved as long as the role is unchanged.
-        return was if role == previous_role and previous_unit else assignee_for_role(role)
+        return previous_group if role == previous_role and previous_unit else assignee_for_role(role)
 
     cases = {
         answer: group_for(index, previous.cases.get(answer, previous.otherwise))
@@ -327,10 +338,14 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
     return write_by_result(AssignmentByResult(variable.name, cases, group_for(_ELSE, previous.otherwise)))
 
 
-def _assignment_by_result(variable: KnownValue, present: str) -> AssignmentByResult:
+def _assignment_by_result(variable: KnownValue, current_assignment: str) -> AssignmentByResult:
     """Return the step's present assignment if it depends on this result, or else a suggested one."""
-    parsed = read_by_result(present)
-    return parsed if parsed is not None and parsed.value == variable.name else suggest_assignment(variable, present)
+    parsed = read_by_result(current_assignment)
+    return (
+        parsed
+        if parsed is not None and parsed.value == variable.name
+        else suggest_assignment(variable, current_assignment)
+    )
 
 
 def _role(group: str) -> str:

@@ -1,4 +1,8 @@
-"""The pages of the list editor: all steps of a draft, and one step with its forms."""
+"""The pages of the list editor: all steps of a process draft, and one step with its forms.
+
+The list editor is an alternative to drawing the diagram. A `condition_id` is either the ID of a gateway's outgoing flow
+or the name of one of the step's own condition settings, which `Step.asks` lists.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,9 @@ class StepsPage:
     diagrams: Sequence[str]
     lines: Sequence[StepRow]
     problems: Sequence[DescribedProblem]  # The problems that concern no particular step.
+    # The options of the drop-down lists, such as roles and forms.
     choices: Choices
+    # The process variables that are available at each step.
     known: KnownValues
     readable: bool
     lanes: Sequence[str]  # The names of the lanes.
@@ -78,7 +84,7 @@ class StepsPage:
 
     def line(self, step: str) -> StepRow:
         """Return the row of a step, or the first row for an empty ID. Respond with 404 if there is none."""
-        return next((line for line in self.lines if step in ("", line.step.id)), None) or abort(404)
+        return next((row for row in self.lines if step in ("", row.step.id)), None) or abort(404)
 
     def seal(self, step: str) -> str:
         """Return the hash with which a form records the state of the step that it displayed."""
@@ -117,12 +123,18 @@ class StepsPage:
         """Return a step's form with the submitted values."""
         return submit_form(self.read, line.step, self.choices, self.results(line), typed)
 
-    def render_list(self, refused: str = "") -> str:
+    def render_list(self, error_message: str = "") -> str:
         """Render the list of steps."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
+        # The steps that are drawn in the lane of another role.
         strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
         return render_template(
-            "processes/steps.html", page=self, fixed=self.fixed(), strays=strays, can_undo=can_undo, refused=refused
+            "processes/steps.html",
+            page=self,
+            fixed=self.fixed(),
+            strays=strays,
+            can_undo=can_undo,
+            refused=error_message,
         )
 
     def render_step(
@@ -134,7 +146,7 @@ class StepsPage:
         sent: Mapping[str, str] | None = None,
         lines: Sequence[DifferentLine] = (),
     ) -> str:
-        """Render a step's page. `sent` is a submitted form's data, and `lines` lists the conflicting values."""
+        """Render a step's page. After a failed save, it shows the submitted data and any conflicting values."""
         opened = self.opened(line)
         return render_template(
             "processes/step.html",
@@ -142,6 +154,7 @@ class StepsPage:
             line=line,
             fixed=self.fixed().get(line.step.id, []),
             form=form or opened,
+            # Hashes of the inputs' initial values, for merging concurrent edits.
             began=(sent or {}).get(BASELINE_INPUT) or baseline_for(inputs_of(opened)),
             lines=lines,
             refused=refused,
@@ -195,25 +208,28 @@ class StepsPage:
 
     def render_after_failure(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
         """Render the page from which a failed action was submitted, with the user's input."""
-        line = next((line for line in self.lines if line.step.id == sent.get("step")), None)
-        if line is None:
+        row = next((row for row in self.lines if row.step.id == sent.get("step")), None)
+        if row is None:
             return self.render_list(refused)
         if sent.get("condition") and form is not None:
             return self.render_condition(
-                line, sent["condition"], form, refused=refused, lines=self._condition_differences(line, sent)
+                row, sent["condition"], form, refused=refused, lines=self._condition_differences(row, sent)
             )
-        return self.render_step(line, form=form, refused=refused, sent=sent)
+        return self.render_step(row, form=form, refused=refused, sent=sent)
 
-    def _condition_differences(self, line: StepRow, sent: Mapping[str, str]) -> list[DifferentLine]:
+    def _condition_differences(self, row: StepRow, form_data: Mapping[str, str]) -> list[DifferentLine]:
         """Return the differences between a submitted condition and the one now in the draft."""
-        place = sent["condition"]
-        known = self.known.at(line.step.id)
-        flow = next((flow_row.path for flow_row in line.outgoing_paths if flow_row.path.id == place), None)
-        texts = (sent.get("written", ""), flow.condition if flow is not None else line.step.settings.get(place, ""))
-        submitted, stored = (describe_condition(text, known) if text else "" for text in texts)
+        condition_id = form_data["condition"]
+        variables = self.known.at(row.step.id)
+        flow = next((flow_row.path for flow_row in row.outgoing_paths if flow_row.path.id == condition_id), None)
+        texts = (
+            form_data.get("written", ""),
+            flow.condition if flow is not None else row.step.settings.get(condition_id, ""),
+        )
+        submitted, stored = (describe_condition(text, variables) if text else "" for text in texts)
         differences = [DifferentLine(_("the condition"), submitted, stored)]
         if flow is not None:
-            differences.append(DifferentLine(_("Name"), sent.get("v:name", ""), flow.name))
+            differences.append(DifferentLine(_("Name"), form_data.get("v:name", ""), flow.name))
         return [difference for difference in differences if difference.mine != difference.theirs]
 
 
@@ -223,7 +239,7 @@ def step_hash(step: Step) -> str:
 
 
 def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) -> StepsPage:
-    """Load a draft's diagram. An unreadable one has no steps, and with `checked` the problems explain why."""
+    """Load a draft's diagram. An unreadable one has no steps, and with `validate` the problems explain why."""
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)
     name = chosen_diagram(files, file)
@@ -238,19 +254,19 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
         readable = False
     choices = choices_of(read, files, draft.process_id)
     problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
-    known = known_values_of_draft(read, draft_id)
-    lines = build_step_rows(steps, [problem for problem in problems if problem.file == name], choices, known)
-    step_problem_ids = {id(problem) for line in lines for problem in line.problems}
+    variables = known_values_of_draft(read, draft_id)
+    rows = build_step_rows(steps, [problem for problem in problems if problem.file == name], choices, variables)
+    step_problem_ids = {id(problem) for row in rows for problem in row.problems}
     other_problems = [problem for problem in problems if id(problem) not in step_problem_ids]
     return StepsPage(
         read=read,
         draft=draft,
         file=name,
         diagrams=diagrams_in(files),
-        lines=lines,
+        lines=rows,
         problems=other_problems,
         choices=choices,
-        known=known,
+        known=variables,
         readable=readable,
         lanes=lanes,
     )

@@ -41,8 +41,10 @@ def undo_step(draft_id: int) -> Response:
     try:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
     except StateConflict:
+        # The category "due" displays the message as a warning.
         flash(_("This can no longer be undone because the draft has changed since."), "due")
     source_page = request.form.get("place", "")
+    # The ID of the form or decision that the user had open.
     key = request.form.get("key", "")
     if key and source_page == "decisions":  # That page redirects to the list if the decision no longer exists.
         return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)

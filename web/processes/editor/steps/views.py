@@ -55,21 +55,22 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         page = open_page(read, draft_id, form_data.get("file", ""), checked=not is_background_request())
         row = page.line(form_data.get("step", ""))
-        typed: Inputs = request.form.to_dict(flat=False)
+        inputs: Inputs = request.form.to_dict(flat=False)
         if is_background_request():
-            return autosave_response("step-form", hidden=page.submitted(row, typed).hidden_boxes)
-        clashes = frozenset[str]()
+            return autosave_response("step-form", hidden=page.submitted(row, inputs).hidden_boxes)
+        conflicts = frozenset[str]()
         message = _l("Saved.")
         stored_form = page.opened(row)
+        # The baseline records the values with which the page was opened, so others' changes can be merged in.
         if BASELINE_INPUT in form_data and page.editable:
-            merged = merge_inputs(form_data[BASELINE_INPUT], typed, inputs_of(stored_form))
-            typed = merged.inputs
-            clashes = merged.clashes
+            merged = merge_inputs(form_data[BASELINE_INPUT], inputs, inputs_of(stored_form))
+            inputs = merged.inputs
+            conflicts = merged.clashes
             form_data |= {"seen": page.seal(row.step.id), BASELINE_INPUT: baseline_for(inputs_of(stored_form))}
             message = _l("Saved and merged with other people's changes") if merged.taken else message
-        bound = page.submitted(row, typed)
-        if clashes:
-            differences = both_values(bound, stored_form, clashes)
+        bound = page.submitted(row, inputs)
+        if conflicts:
+            differences = both_values(bound, stored_form, conflicts)
             return page.render_step(row, form=bound, refused=page.conflict_message(), lines=differences), 409
         if bound.errors:
             return page.render_step(row, form=bound), 422
