@@ -119,8 +119,11 @@ def save_decision(draft_id: int) -> ViewResult:
         name, grids, grid = table
         merged = merge_table_inputs(form_data, grid, variables) if BASELINE_INPUT in form_data else None
         edited = typed_grid(_merged(form_data, merged), grid, variables)
-        has_conflict = edited != grid if merged is None else bool(merged.clashes)
-        if has_conflict and table_hash(grid, variables) != (seen_hash if merged is None else form_data.get("over")):
+        if merged is None:
+            is_conflict = edited != grid and table_hash(grid, variables) != seen_hash
+        else:
+            is_conflict = bool(merged.clashes) and table_hash(grid, variables) != form_data.get("over")
+        if is_conflict:
             raise ChangedMeanwhile
         params = ActionParams(target, form_data, variables)
         warning = paste_warning(edited, params) if action == "paste" else ""
