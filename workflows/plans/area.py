@@ -1,4 +1,8 @@
-"""Declares the handlers, listeners, commands and jobs that the plans area adds to the engine."""
+"""Declares the handlers, listeners, commands and jobs that the plans area adds to the engine.
+
+An area is a feature package. The number in `Ordered` is an entry's position among the entries of all areas, and
+`provides` implements the hooks that other modules declare.
+"""
 
 from __future__ import annotations
 

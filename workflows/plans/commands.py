@@ -1,5 +1,9 @@
 """Commands that open a cycle, reschedule a step, attach a file or close a remark.
 
+A cycle is one round of planning with a shared calendar. Its intake collects submitted plans (`Document`) into batches
+for national review, where committees attach remarks (`Observation`). An edition is a numbered version of a plan, and is
+sealed, or made read-only, when it is submitted.
+
 The web pages and the replay call each command in one unit of work.
 """
 
@@ -74,28 +78,30 @@ class ReplacementSlot:
     """The name and location of a replaced file, and the sealed file that its replacement supersedes."""
 
     name: str
+    # False if the file belongs to the plan as a whole
     to_edition: bool
     supersedes: int | None = None
 
 
-def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circular: object = None) -> str:
+def open_cycle(uow: UnitOfWork, new_cycle: NewCycle, *, calendar: object = None, circular: object = None) -> str:
     """Open a cycle, start its process and return its code.
 
-    An action cycle has no step for its criteria. It starts at once, with this calendar and circular if they are given.
+    A cycle of annual action plans has no step for drafting the planning criteria. It starts at once, with this calendar
+    and circular (the official letter that announces it) if they are given.
 
     Raises:
         CycleRefused: The cycle already exists, has no units or an external unit, or has invalid settings.
         NotAuthorized: The actor may not open cycles.
     """
-    ensure_served(uow.session, new.units, uow.now)
-    cycle = cycles.create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
+    ensure_served(uow.session, new_cycle.units, uow.now)
+    cycle = cycles.create_cycle(uow.session, new_cycle, actor=uow.actor, now=uow.now)
     holidays = cycles.cycle_non_working_days(uow.session, cycle)
     unit = served_unit_code(uow.session)
     today = as_day(uow.now)
     calendar = calendar or proposed_calendar(
-        unit, cycle.kind, new.first_step, today=today, days_off=holidays, notice_days=cycle.notice_days
+        unit, cycle.kind, new_cycle.first_step, today=today, days_off=holidays, notice_days=cycle.notice_days
     )
-    is_action = new.kind is CycleKind.ACTION_PLAN
+    is_action = new_cycle.kind is CycleKind.ACTION_PLAN
     if is_action:
         cycles.set_calendar(uow.session, cycle, calendar)
     instance = uow.instances.start(
@@ -105,8 +111,8 @@ def open_cycle(uow: UnitOfWork, new: NewCycle, *, calendar: object = None, circu
             "kind": cycle.kind,
             "fiscal_year": cycle.fiscal_year,
             "calendar": calendar,
-            "announced": new.announced or unit != NATION,
-            "recorders": criteria_recorder_groups(uow.session, new, uow.now),
+            "announced": new_cycle.announced or unit != NATION,
+            "recorders": criteria_recorder_groups(uow.session, new_cycle, uow.now),
             **({"circular": circular} if is_action else {}),
         },
         cycle.code,
@@ -152,7 +158,7 @@ def _has_active_review(uow: UnitOfWork, cycle: Cycle) -> bool:
     return bool(instances)
 
 
-def criteria_recorder_groups(session: Session, new: NewCycle, now: dt.datetime) -> list[str]:
+def criteria_recorder_groups(session: Session, new_cycle: NewCycle, now: dt.datetime) -> list[str]:
     """Return the candidate groups that record criteria which have already been announced.
 
     The national cycle desk records them. If it is vacant, the provinces and clusters may too. In the installation of a
@@ -162,9 +168,9 @@ def criteria_recorder_groups(session: Session, new: NewCycle, now: dt.datetime) 
         return [planner_of(served_unit)]
     if holders_of(session, CYCLE_DESK, now):
         return [CYCLE_DESK]
-    provinces = [unit.unit for unit in new.units if unit.level is PlanLevel.PROVINCE]
+    provinces = [unit.unit for unit in new_cycle.units if unit.level is PlanLevel.PROVINCE]
     offices = [group("province_strategy", province) for province in provinces]
-    offices += [group("cluster_office", unit.unit) for unit in new.units if unit.level is PlanLevel.CLUSTER]
+    offices += [group("cluster_office", unit.unit) for unit in new_cycle.units if unit.level is PlanLevel.CLUSTER]
     return [CYCLE_DESK, *offices]
 
 
@@ -181,6 +187,9 @@ def reissue_due(
 ) -> CycleRescheduling:
     """Reschedule a calendar step, even a past one. Open tasks move too, and their owners are notified.
 
+    `order_ref` names the official order for the change. `unit` limits it to one province or cluster, and `withdraws` is
+    the ID of an earlier rescheduling that it cancels.
+
     Raises:
         PlanNotFound: There is no such cycle.
         ReasonRequired: There is no reason or no order.
@@ -188,7 +197,7 @@ def reissue_due(
     """
     session = uow.session
     cycle = get_cycle(session, cycle_code)
-    reissue = cycles.reschedule_step(
+    rescheduling = cycles.reschedule_step(
         session,
         cycle,
         step=step,
@@ -203,17 +212,17 @@ def reissue_due(
     moved_tasks = find_moved_tasks(session, cycle, step, due, unit)
     with managing(uow, cycle):
         for task, due_at in moved_tasks:
-            uow.tasks.set_due(task.task_id, due_at, reason=reissue.reason, order_ref=reissue.order_ref)
+            uow.tasks.set_due(task.task_id, due_at, reason=rescheduling.reason, order_ref=rescheduling.order_ref)
     reissued = ReissuedDate(
-        reissue, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
+        rescheduling, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
     )
     DATE_REISSUED.get()(session, reissued, uow.now)
     if cycle.state == CycleState.ISSUED:
-        payload = {"step": step, "unit": unit or None, "old_due": reissue.old_due, "new_due": reissue.new_due}
-        payload |= {"reason": reissue.reason, "order_ref": reissue.order_ref}
+        payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
+        payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
         with managing(uow, cycle):
             uow.messages.correlate(REISSUED, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
-    return reissue
+    return rescheduling
 
 
 def attach_file(

@@ -1,4 +1,8 @@
-"""Decides who may read each edition of a plan at each stage (docs/organization/access-control.md)."""
+"""Decides who may read each edition of a plan at each stage (docs/organization/access-control.md).
+
+An edition is a numbered version of a plan (`Document`), and is sealed, or made read-only, when it is sent for a
+decision. A user's `capacity` is the position in which they are working, which names a role and a unit.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,9 @@ class EditionAccessStage(Enum):
 
     WORKING = "working"  # a draft that has not been sent for a decision
     SENT = "sent"  # sent to the unit's own committee
+    # shown to partners in a consultation
     CONSULTED = "consulted"
+    # submitted for national review
     SUBMITTED = "submitted"
 
 
@@ -78,12 +84,18 @@ def is_regional_or_national(capacity: str) -> bool:
 
 
 def reads_held_opinions(capacity: str, document: HasUnit) -> bool:
-    """Return whether a user may read held opinions. Only the plan's unit and auditors may."""
+    """Return whether a user may read opinions that are held for moderation.
+
+    Only the plan's unit and auditors may.
+    """
     return reader_of(capacity, document) is Reader.OWN or split_group(capacity)[0] == "auditor"
 
 
 def may_read_file(reader: Reader, role: str, *, withheld: bool) -> bool:
-    """Return whether a reader may see a file and its name, in an edition that is open to them."""
+    """Return whether a reader may see a file and its name, in an edition that is open to them.
+
+    `role` is the kind of file. Partners see neither the kinds that name people nor files that the unit has withheld.
+    """
     return reader in SPEAKER_NAME_READERS or not (role in NAMING_PEOPLE or (withheld and role in WITHHOLDABLE))
 
 

@@ -1,4 +1,7 @@
-"""Masks the opinions that task forms have left in process variables and in the history."""
+"""Masks personal data in the opinions that task forms leave in process variables and the history.
+
+`STAFF` is the masking profile for text that is shown to staff.
+"""
 
 from __future__ import annotations
 
@@ -9,12 +12,16 @@ from workflows.core.personal_data.masking import STAFF
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.plans.editions.required_files import OPINING
 
+# The IDs of the processes that collect opinions. `OPINING` is the process and step in which an office gives one.
 _WITH_OPINIONS: Final = frozenset({OPINING[0], ANSWERS_OF_AN_OFFICE})
 _OPINION_FIELDS: Final = frozenset({"text", "on_what", "speaker", "summary", "resolution"})
 
 
 def masked_variables(process_id: str, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Return variables or history details for display. Other processes may ask for phone numbers, and keep them."""
+    """Return variables or history details for display, masked if the process collects opinions.
+
+    Other processes are not masked, because they may need phone numbers.
+    """
     return dict(STAFF.mask_all(variables) if process_id in _WITH_OPINIONS else variables)
 
 

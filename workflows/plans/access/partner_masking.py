@@ -1,4 +1,7 @@
-"""Masks text for partners, hiding personal numbers and the names recorded at a plan's meetings."""
+"""Masks text for partners, hiding personal numbers and the names recorded at a plan's meetings.
+
+A partner is an outside office that contributes to a plan or is consulted on it.
+"""
 
 from __future__ import annotations
 
@@ -112,6 +115,7 @@ def names_on_record(session: Session, document_id: int) -> list[str]:
     offices = invited.where(Invitation.unit.is_not(None))
     attendees = select(Attendance.name).where(Attendance.consultation_id.in_(rounds), Attendance.name.not_in(offices))
     speakers = select(Opinion.speaker).where(Opinion.consultation_id.in_(rounds), Opinion.speaker.not_in(offices))
+    # `OPINING` holds the IDs of the process and the step in which an office writes its opinion.
     completed_opinion_step = (
         PlanStep.process_id == OPINING[0],
         PlanStep.element_id == OPINING[1],
@@ -158,4 +162,5 @@ def _spellings(name: str) -> Iterator[str]:
 def _spellings_after_informal_title(rest: str, *, is_first: bool) -> Iterator[str]:
     """Yield patterns for the name after an informal title. An office such as ผู้ใหญ่บ้านหมู่ 3 yields none."""
     if rest and not NO_PERSON.match(rest) and not _PLACE_OR_TRADE.match(rest) and (is_first or " " in rest):
+        # The formal title "Mr" is added so that the rest is recognised as a person's name.
         yield from _spellings(rest if split_title(rest)[0] else f"นาย{rest}")

@@ -96,13 +96,13 @@ def editions_containing_files(session: Session, documents: Collection[int]) -> d
 
 
 def _has_recent_read(
-    session: Session, file: PlanFile | ReturnFile, way: FileAccessMethod, actor: Actor, now: dt.datetime
+    session: Session, file: PlanFile | ReturnFile, access_method: FileAccessMethod, actor: Actor, now: dt.datetime
 ) -> bool:
     query = select(FileRead.id).where(
         FileRead.person_id == actor.id,
         FileRead.file_id == file.id,
         FileRead.sha256 == file.sha256,
-        FileRead.way == way,
+        FileRead.way == access_method,
         FileRead.at > now - READING_WINDOW,
     )
     return session.scalar(query.limit(1)) is not None

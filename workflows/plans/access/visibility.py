@@ -33,7 +33,9 @@ class Sight:
     """
 
     home: str = ""  # the unit's code; if it is empty, no plan is visible
+    # whether the plan of the province's cluster is visible too
     upward: bool = True
+    # the code of the user's own office; used only if `upward` is false
     seat: str = ""
 
     @property

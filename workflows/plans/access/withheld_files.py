@@ -1,4 +1,8 @@
-"""Lets a unit withhold a sealed file from partners and release it again, without changing the file."""
+"""Lets a province or cluster hide a file of its plan from partners, and release it again.
+
+Partners are the outside offices that are consulted on the plan. A submitted file is read-only, so each choice is stored
+as a separate `Withholding` record.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Consultations: their rounds, invitations by sector, and attendance."""
+"""Stores the rounds of consultation on a draft plan, with their invitations and attendance.
+
+In each round, organisations from several sectors are invited to a meeting and give opinions. The planners answer each
+opinion with a disposition, such as accepted.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ BEFORE = "before"
 
 ACCEPTING_DISPOSITIONS = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""
+# Matches the accepted groups of opinions, whose effect on the draft must be recorded.
 NEEDS_EFFECT: Final = OpinionGroup.disposition.in_(ACCEPTING_DISPOSITIONS) & HAS_OPINIONS
 SECTOR_NAMES = {
     Sector.CENTRAL: "ราชการส่วนกลาง",

@@ -76,9 +76,9 @@ def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) 
         ContentRefused: A field cannot hold its value, or the object is of another kind.
     """
     with writing_parts(uow, plan_key) as copy:
-        present = copy.find(uid)
-        if present is None or (present.revision != revision and present.body != validated_body(body)):
-            raise StaleRevision(uid, theirs=present, yours=body)
+        stored_item = copy.find(uid)
+        if stored_item is None or (stored_item.revision != revision and stored_item.body != validated_body(body)):
+            raise StaleRevision(uid, theirs=stored_item, yours=body)
         copy.change(uid, body)
     return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
 
@@ -107,16 +107,17 @@ def remove(
 ) -> None:
     """Remove an object, provided that it has not changed since the user saw it.
 
-    `below` holds the expected revision of each part. Links to the object remain and are reported as findings.
+    `part_revisions` holds the expected revision of each descendant. Links to the object remain, and the automatic
+    checks report them.
 
     Raises:
         StaleRevision: The object, or the part that the error names, has since been changed or added.
         ContentHasParts: The object has parts, and `with_parts` is false.
     """
     with writing_parts(uow, plan_key) as copy:
-        present = copy.find(uid)
-        if present is not None and present.revision != revision:
-            raise StaleRevision(uid, theirs=present, yours=None)
+        stored_item = copy.find(uid)
+        if stored_item is not None and stored_item.revision != revision:
+            raise StaleRevision(uid, theirs=stored_item, yours=None)
         for part in copy.descendants_to_remove(uid):
             if below is not None and below.get(part.uid) != part.revision:
                 raise StaleRevision(part.uid, theirs=part, yours=None)

@@ -1,4 +1,4 @@
-"""Writes the plan-level fields of an action plan."""
+"""Writes the basis of an annual action plan: the object that holds its source and budget envelope."""
 
 from __future__ import annotations
 

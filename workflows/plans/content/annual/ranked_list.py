@@ -1,4 +1,7 @@
-"""Derives ranks and running totals from an action plan's content."""
+"""Derives ranks and running totals from an annual action plan, which is a ranked budget request.
+
+Amounts are in satang (1/100 baht). The administration budget is not ranked, and is counted before the projects.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ class RankedList:
 
     @property
     def by_part(self) -> dict[int, int]:
-        """The satang that the ranked projects of each part request."""
+        """The satang that the ranked projects request in each numbered part of the budget request."""
         return {part: sum(row.satang for row in self.rows if row.request.part == part) for part in PARTS}
 
     @property

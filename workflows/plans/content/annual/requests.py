@@ -1,4 +1,8 @@
-"""Reads an action plan's content: its basis, and what each project requests."""
+"""Reads an annual action plan: its basis (the plan-level fields), and what each project requests.
+
+Amounts are in satang (1/100 baht). Writers type each amount's budget source as free text, so patterns decide whether it
+is requested from the budget of the province or cluster itself.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,7 @@ from workflows.plans.content.objects.tree import Content, Frame, Item
 from workflows.plans.content.objects.values import Money, Stage
 
 _DEFAULT: Final = Request()
+# Local governments, businesses, communities, state enterprises, funds and loans.
 _OUTSIDE: Final = re.compile(r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private")
 _MINISTRY: Final = re.compile("กระทรวง|กรม|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
 _CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")

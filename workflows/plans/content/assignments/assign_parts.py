@@ -1,4 +1,8 @@
-"""Assigns a part of a plan to an office as a task with a due date, and withdraws such assignments."""
+"""Assigns a part of a plan to an office as a task with a due date, and withdraws such assignments.
+
+A part is an object of the plan, such as a chapter, with its descendants. Each assignment runs as a process instance of
+its own, whose ID is stored as `run`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Withdraws the assigned parts of plans that have ended or whose process instance was stopped."""
+"""Withdraws the assigned parts of plans that have ended or whose process instance was stopped.
+
+A part is a piece of a plan that an office was asked to write, in a process instance of its own (`run`). The listener
+only marks an assignment with `NO_POSITION`, and the scheduled job then withdraws it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Checks a part that an office submits for errors that would print wrongly, and notifies the writers."""
+"""Checks a part that an office submits for errors that would print wrongly, and notifies the writers.
+
+A part is a piece of a plan that was assigned to an office, in a process instance whose ID is stored as `run`. A finding
+is a problem that an automatic check found, and `Gap` lists the kinds of findings.
+"""
 
 from __future__ import annotations
 
@@ -43,10 +47,12 @@ class PartSubmission:
     uid: str
     document: Document
     whole: Content
+    # the objects of the plan that belong to the office
     share: OfficeShare
     blocking_findings: list[ContentFinding]  # findings that block the plan and that the office can fix by itself
     others: list[ContentFinding]  # further open findings
     comments: int  # the number of open comments on the part that the office must resolve
+    # whether open comments prevent the submission
     comments_block: bool
 
 

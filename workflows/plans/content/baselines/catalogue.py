@@ -1,4 +1,8 @@
-"""Reads the catalogue values that indicators cite or could cite. Callers check who may see them."""
+"""Reads the catalogue values that indicators cite or could cite. Callers check who may see them.
+
+A catalogue holds the statistics of a province or cluster. A measure is something that is counted, and a series holds
+its values for one area. A citation is a plan's copy of one value, which serves as an indicator's baseline.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +53,7 @@ class CatalogueValue:
     @property
     def is_part_year(self) -> bool:
         """Whether the value cannot be compared with yearly targets. A stock at the end of a year can."""
+        # The part after "YYYY-" must be the end of a fiscal year (September) or of a calendar year.
         is_year_end = self.citation.period[5:] in {"09", "12", "Q4", "09-30", "12-31"}
         is_stock = aggregation_of(self.measure) == Aggregation.LAST
         return self.citation.period_kind not in YEARLY and not (is_stock and is_year_end)
@@ -137,20 +142,20 @@ def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[F
 
 def part_year_citations(session: Session, citations: Iterable[Citation]) -> set[Citation]:
     """Return the citations that cannot be compared with yearly targets, even if their values have changed since."""
-    shorter = {citation for citation in citations if citation.period_kind not in YEARLY}
-    if not shorter:
+    non_yearly = {citation for citation in citations if citation.period_kind not in YEARLY}
+    if not non_yearly:
         return set()
     query = select(Measure, Series).join_from(Series, Measure)
     return {
         citation
-        for measure, series in session.execute(query.where(Series.id.in_({cited.series for cited in shorter})))
-        for citation in shorter
+        for measure, series in session.execute(query.where(Series.id.in_({cited.series for cited in non_yearly})))
+        for citation in non_yearly
         if citation.series == series.id and CatalogueValue(measure, series, citation).is_part_year
     }
 
 
 def released_calculations(session: Session, citations: Iterable[Citation]) -> set[Citation]:
-    """Return the calculated citations whose number results from values that were released and not withdrawn."""
+    """Return the calculated citations whose inputs were released to the public and not withdrawn."""
     formulas = {citation: formula for citation in citations if (formula := formula_of(citation))}
     figures = figures_ever_released(session, set(formulas.values()), {int(citation.period) for citation in formulas})
     return {

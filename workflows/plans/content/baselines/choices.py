@@ -1,4 +1,8 @@
-"""Finds the measure, series and value that fit an indicator."""
+"""Finds the value in the statistics catalogues that fits an indicator as its baseline.
+
+A measure is something that is counted, and a series holds its values for one area. A value is either used as published
+or calculated with a formula, such as growth.
+"""
 
 from __future__ import annotations
 
@@ -30,37 +34,39 @@ _MIN_SIMILARITY: Final = 0.6
 _MAX_SUGGESTIONS: Final = 3
 
 
-def ranked_measures(session: Session, catalogues: Collection[str], body: Indicator, search: str = "") -> list[int]:
+def ranked_measures(session: Session, catalogues: Collection[str], indicator: Indicator, search: str = "") -> list[int]:
     """Return the ids of the measures whose names contain the search words, those most like the indicator first."""
     words = fold(search).split()
     return [
         measure_id
-        for _score, name, measure_id in _score_measures(session, catalogues, body)
+        for _score, name, measure_id in _score_measures(session, catalogues, indicator)
         if all(word in fold(name) for word in words)
     ]
 
 
 def suggest_baselines(
-    session: Session, catalogues: Collection[str], body: Indicator, area: str
+    session: Session, catalogues: Collection[str], indicator: Indicator, area: str
 ) -> list[CatalogueValue]:
     """Return a yearly value from the linked series, or else from each of the measures most like an indicator."""
-    if body.measure and body.measure.catalogue in catalogues:
-        if formula := formula_of(body.measure):
+    if indicator.measure and indicator.measure.catalogue in catalogues:
+        if formula := formula_of(indicator.measure):
             return calculated_values(session, [formula])[formula][:1]
-        latest = latest_of(session, [body.measure.series])
+        latest = latest_of(session, [indicator.measure.series])
     else:
-        series_ids = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
+        series_ids = series_by_name(session, next(iter(catalogues), ""), area).get(
+            name_key(indicator.name, indicator.unit)
+        )
         if series_ids and (exact := latest_of(session, sorted(series_ids))):
             return exact[:1]
         best = [
             key
-            for score, _name, key in _score_measures(session, catalogues, body)[:_MAX_SUGGESTIONS]
+            for score, _name, key in _score_measures(session, catalogues, indicator)[:_MAX_SUGGESTIONS]
             if score >= _MIN_SIMILARITY
         ]
         latest = [value for value in first_choices(session, best, area) if value.series.area == area]
     return [
         value
-        for value in fit_values_to_indicators(session, [(body, value) for value in latest])
+        for value in fit_values_to_indicators(session, [(indicator, value) for value in latest])
         if not value.is_part_year
     ]
 
@@ -77,8 +83,8 @@ def fit_values_to_indicators(
     catalogues = {value.measure.catalogue for _, value in pairs}
     populations = populations_for(session, catalogues, {value.series.area for _, value in pairs})
     candidates = [
-        _fitting_formulas(body, value, populations.get((value.measure.catalogue, value.series.area), 0))
-        for body, value in pairs
+        _fitting_formulas(indicator, value, populations.get((value.measure.catalogue, value.series.area), 0))
+        for indicator, value in pairs
     ]
     calculated = calculated_values(session, {formula for formulas in candidates for formula in formulas})
     chosen = []
@@ -105,8 +111,8 @@ def values_by_formula(session: Session, measure: Measure, series_id: int) -> dic
     return {formula: values for formula, values in offered.items() if values}
 
 
-def _fitting_formulas(body: Indicator, value: CatalogueValue, population_id: int) -> list[Formula]:
-    results = {Result.VALUE, required_result(body, value.measure)}
+def _fitting_formulas(indicator: Indicator, value: CatalogueValue, population_id: int) -> list[Formula]:
+    results = {Result.VALUE, required_result(indicator, value.measure)}
     aggregations = {"", aggregation_of(value.measure)}
     formulas = formulas_for(value.measure, value.series, population_id)
     return [formula for formula in formulas if formula.result in results and formula.aggregation in aggregations]
@@ -148,20 +154,24 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
     return series_ids
 
 
-def equal_value(session: Session, series_ids_by_name: Mapping[str, set[int]], body: Indicator) -> CatalogueValue | None:
+def equal_value(
+    session: Session, series_ids_by_name: Mapping[str, set[int]], indicator: Indicator
+) -> CatalogueValue | None:
     """Return the value with the name, unit, year and number of a typed baseline, among `series_by_name`."""
-    base = body.baseline
-    series = series_ids_by_name.get(name_key(body.name, body.unit))
-    if base is None or not series:
+    baseline = indicator.baseline
+    series = series_ids_by_name.get(name_key(indicator.name, indicator.unit))
+    if baseline is None or not series:
         return None
-    candidates = current_values(session, Series.id.in_(series), SeriesValue.period == str(base.year))
-    return next((candidate for candidate in candidates if candidate.citation.value == base.value), None)
+    candidates = current_values(session, Series.id.in_(series), SeriesValue.period == str(baseline.year))
+    return next((candidate for candidate in candidates if candidate.citation.value == baseline.value), None)
 
 
-def _score_measures(session: Session, catalogues: Collection[str], body: Indicator) -> list[tuple[float, str, int]]:
+def _score_measures(
+    session: Session, catalogues: Collection[str], indicator: Indicator
+) -> list[tuple[float, str, int]]:
     """Return each measure's similarity to an indicator with its name and ID, the most similar first."""
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)
     )
-    scored = [(likeness(body, name, unit), name, measure_id) for measure_id, name, unit in session.execute(query)]
+    scored = [(likeness(indicator, name, unit), name, measure_id) for measure_id, name, unit in session.execute(query)]
     return sorted(scored, key=lambda row: (-row[0], row[1]))

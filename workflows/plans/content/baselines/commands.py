@@ -1,4 +1,7 @@
-"""Links indicators to catalogue values. Each command raises what `writing_parts` raises."""
+"""Links a plan's indicators to values in a statistics catalogue, which become their baselines.
+
+Each command locks the plan's working copy with `writing_parts`, and fails if the actor may not edit it.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +39,7 @@ from workflows.plans.errors import PlanNotFound
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# A value's key has the form "series ID:period:version", optionally followed by ":calculation".
 _KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)
 _PLACES: Final = frozenset({AreaLevel.PROVINCE, AreaLevel.DISTRICT, AreaLevel.TAMBON})
 
@@ -64,7 +68,7 @@ def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, s
     Raises:
         MeasureNotFound: The value is not in a catalogue that both the plan and the actor may use.
         DataChanged: The value was revised or withdrawn after the writer saw it.
-        StaleRevision: The baseline that it would replace no longer has the version `seen`.
+        StaleRevision: The baseline that it would replace no longer has `seen_version`.
     """
     with writing_parts(uow, plan_key) as copy:
         present = _indicator(copy, uid)
@@ -112,6 +116,7 @@ def with_latest_baselines(session: Session, content: Content, latest: Mapping[st
             body = replace(cited, place=body.place, measure=measure)
         else:
             body = without_source(body, body.citation) if body.citation else body
+            # Text that was typed for the old baseline and could not be parsed is cleared.
             body = replace(body.with_typed_text("baseline", "").with_typed_text("baseline_year", ""), baseline=baseline)
         changed[item.uid] = replace(item, body=body)
     return content.with_replaced(changed)

@@ -17,6 +17,7 @@ _RATES: Final = {
     Result.PER_100_000: re.compile(r"ต่อ(?:ประชากร)? ?(?:แสน|100,?000) ?(?:คน|ประชากร)?|per 100,?000"),
     Result.PER_HEAD: re.compile(r"ต่อ(?:หัว|คน)|per (?:head|capita)"),
 }
+# Words that say nothing about the subject, such as "at least", "rate" and "of the province".
 _FILLER: Final = re.compile(
     "|".join(pattern.pattern for pattern in (_GROWTH, _CHANGE, PERCENT, *_RATES.values()))
     + r"|ไม่น้อยกว่า|อัตรา|จำนวน|เฉลี่ย|ต่อปี|ปี ?\d+|และ|อย่างน้อย|"
@@ -43,6 +44,7 @@ def likeness(indicator: Indicator, name: str, unit: str) -> float:
         if indicator_subject and (_REVENUE in indicator_subject) == (_REVENUE in measure_subject)
         else 0
     )
+    # A match by subject counts slightly less than one by name, and a different unit lowers the score.
     score = max(_overlap(indicator.name, name), 0.95 * by_subject)
     is_level = _infer_result(indicator.name, indicator.unit) == Result.VALUE
     return score * (0.8 if is_level and indicator.unit and unit and fold(indicator.unit) != fold(unit) else 1)

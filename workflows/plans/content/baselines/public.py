@@ -1,4 +1,7 @@
-"""Hides from the public the baselines that cite a catalogue value which is not released."""
+"""Hides from the public the baselines that cite statistics which have not been made public.
+
+A release publishes the values of a measure in the data catalogue, and a later release can withdraw them.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ _public_content_cache: Final = Cache[tuple[Content, frozenset[str]], Content](8)
 
 
 def without_unreleased_baselines(session: Session, content: Content) -> Content:
-    """Return sealed content with only those cited baselines that were released and not withdrawn since."""
+    """Return an edition's content with only those cited baselines that are released and not withdrawn."""
     cited = {item.uid: item.body.citation for item in content.every(Indicator) if item.body.citation}
     if not cited:
         return content

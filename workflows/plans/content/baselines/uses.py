@@ -1,4 +1,8 @@
-"""Finds the indicators that use a measure. Callers check who may read the plans."""
+"""Finds the indicators that use a measure, which is a statistic in a province's or cluster's catalogue.
+
+Drafts are read from the database, and submitted (sealed) editions from their read-only content file. Callers check who
+may read the plans.
+"""
 
 from __future__ import annotations
 

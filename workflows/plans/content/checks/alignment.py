@@ -1,4 +1,8 @@
-"""Loads the reference trees of higher-level plans, with the nodes that a plan's objects align with."""
+"""Loads the reference trees of higher-level plans, with the nodes that a plan's objects align with.
+
+A reference tree is the outline of a plan such as the national strategy. An alignment links an object, such as a
+project, to a node that it serves. `sealed_at` is the time when an edition was submitted and became read-only.
+"""
 
 from __future__ import annotations
 

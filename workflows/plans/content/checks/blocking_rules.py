@@ -1,4 +1,9 @@
-"""Decides which findings block an edition at each step. Administrators can change these rules."""
+"""Decides which findings block an edition at each step. Administrators can change these rules.
+
+A finding is a problem that an automatic check found in a plan, and `Gap` is its kind. The rules reuse the types for
+required files: with `Demand.REQUIRED` a finding must be fixed, with `REASON` it may instead be dismissed with a reason,
+and with `FREE` it never blocks. A sealed edition has been submitted and is read-only.
+"""
 
 from __future__ import annotations
 
@@ -100,10 +105,10 @@ def _effective_rules(
 
 def strictest_rules(session: Session, document: Document) -> dict[Gap, FileRequirement]:
     """Return the strictest rule for each kind of finding among the steps that a plan passes through."""
-    signing = signing_of(document)
-    steps = [step for step in SUBMISSION_STEPS if step.process_id in {signing.process_id, "consultation"}]
+    signing_step = signing_of(document)
+    steps = [step for step in SUBMISSION_STEPS if step.process_id in {signing_step.process_id, "consultation"}]
     overrides = _load_overrides(session)
-    rules_by_step = [_effective_rules(step, overrides) for step in (*steps, signing)]
+    rules_by_step = [_effective_rules(step, overrides) for step in (*steps, signing_step)]
     return {
         gap: min((rules[gap] for rules in rules_by_step), key=lambda rule: _STRICTEST_FIRST.index(rule.demand))
         for gap in Gap
@@ -170,6 +175,7 @@ def check_content_file(
     strays = strays_in(session, content, sealed_at=sealed_at)
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
     trees = trees_of(session, content, sealed_at=sealed_at)
+    # Live blocks are the charts and tables that follow the current data.
     live = live_findings(session, content, sealed=sealed_at is not None)
     if not sealed_at:
         live += lesson_findings(session, content)

@@ -1,4 +1,7 @@
-"""Separate the causes of findings from their consequences, and rank the causes."""
+"""Separates the causes of findings from their consequences, and ranks the causes.
+
+A finding is a problem that an automatic check found in a plan, and `Gap` is its kind.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +16,7 @@ from workflows.plans.content.objects.unmatched_names import TARGET_KINDS
 
 _UNRESOLVED: Final = (Gap.UNMATCHED, Gap.LINK_BROKEN)
 _NO_ISSUES: Final = (Gap.PLAN_ONLY_PROJECTS, Gap.PLAN_WITHOUT_ISSUE)
+# These three tables map a consequence to its possible causes in the same field, object or plan.
 _CAUSED_IN_FIELD: Final[Mapping[Gap, tuple[Gap, ...]]] = {
     Gap.PROJECT_WITHOUT_ISSUE: _UNRESOLVED,
     Gap.PROJECT_WITHOUT_GUIDELINE: _UNRESOLVED,

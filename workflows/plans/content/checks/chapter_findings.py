@@ -29,6 +29,7 @@ from workflows.plans.content.objects.tree import Content, Frame
 
 _MAX_NAME_LENGTH: Final = 60
 _DIGITS: Final = re.compile(r"\d(?:[ .-]?\d){8,}")  # a mistyped number is not detected, and must not be quoted either
+# This cache and that of mentions store each text's length with its result, as the entry's weight.
 _excerpts: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda entry: entry[0] + 1)
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
@@ -106,6 +107,7 @@ def _first_safe_name(*texts: str) -> str:
 
 
 def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[ContentFinding]:
+    """Yield a finding for each mention, such as "table 3", that may not match the book's numbering."""
     numbers = number_book(
         (uid, [_outline(block) for block in blocks if block.caption or block.live]) for uid, blocks in chapters.items()
     )
@@ -126,7 +128,7 @@ def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[Content
 
 
 def _outline(block: Block) -> Block:
-    """Keep only what numbering needs. A live block has a number even before it has a caption."""
+    """Keep only what numbering needs. A block generated from data (`live`) is numbered without a caption."""
     return replace(
         block, caption=block.caption or block.id, table=replace(block.table, rows=()) if block.table else None
     )
@@ -176,6 +178,7 @@ def _excerpt(text: str) -> str:
 def _up_to_number(text: str) -> str:
     """Return the words before the first number and a placeholder, or nothing if the text has no such number."""
     for line in text.split("\n"):
+        # The match holds the kind of number, phone or ID, and its text.
         if (match := find_number(line)) and match[1] not in PLACEHOLDERS.values():
             prefix = _DIGITS.sub("…", canonical(line).partition(match[1])[0])
             return tidy(f"{shortened(prefix, _MAX_NAME_LENGTH)} {PLACEHOLDERS[match[0]]}")

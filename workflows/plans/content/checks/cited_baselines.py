@@ -1,4 +1,8 @@
-"""Compares cited baselines with the data catalogue."""
+"""Compares the baselines that indicators cite with the current values in the statistics catalogue.
+
+A value that was revised, withdrawn or superseded gives a finding, whose kind is a `Gap`. A sealed edition has been
+submitted and is read-only.
+"""
 
 from __future__ import annotations
 
@@ -88,17 +92,17 @@ def baseline_updates(session: Session, content: Content) -> BaselineUpdates:
             )
             newest = next(iter(calculated[formula]), None)
         for code, replacement in _compare(old_citation, same_period, newest, today):
-            about = (
+            reported_citation = (
                 replacement.citation
                 if replacement and code in {Gap.BASELINE_NEWER, Gap.BASELINE_REVISED}
                 else old_citation
             )
-            updates[_finding(code, uid, about)] = replacement
+            updates[_finding(code, uid, reported_citation)] = replacement
     return updates
 
 
-def _finding(code: Gap, uid: str, about: Citation) -> ContentFinding:
-    return ContentFinding(code, uid, FIELD, f"{about.period} v{about.version}")
+def _finding(code: Gap, uid: str, citation: Citation) -> ContentFinding:
+    return ContentFinding(code, uid, FIELD, f"{citation.period} v{citation.version}")
 
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:

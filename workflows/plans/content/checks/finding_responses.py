@@ -1,7 +1,8 @@
 """Lets writers dismiss a finding, classify two similar projects, or link an object to a reference node.
 
-An answer is stored in its object, so it is logged and sealed with that object. Each command raises the same errors as
-`writing`.
+A finding is a problem that an automatic check found, and a reference node is a goal of a higher-level plan. An answer
+to a finding is stored in its object, so it is logged and submitted with that object. Each command locks the plan's
+working copy with `writing`, and fails if the actor may not edit it.
 """
 
 from __future__ import annotations
@@ -82,7 +83,7 @@ def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None
     """Withdraw the answer to a finding.
 
     Raises:
-        FindingGone: The finding no longer exists, or its answer's version differs from `seen`.
+        FindingGone: The finding no longer exists, or its answer's version differs from `seen_version`.
     """
     with writing(uow, plan_key) as copy:
         finding = _get_finding(uow, copy, key)
@@ -112,9 +113,9 @@ def align(
     """Link an object to nodes of higher-level plans, or remove those links if `serves` is false.
 
     Raises:
-        NodeRefused: A node cannot be selected, or a judgement is not in the table of judgements.
+        NodeRefused: A node cannot be selected, or a judgement (a rating of the link) is unknown.
         ReasonRequired: A judgement has no reason.
-        StaleRevision: A link would be replaced or removed, but its version is not in `seen`.
+        StaleRevision: A link would be replaced or removed, but its version is not in `seen_versions`.
     """
     with writing(uow, plan_key) as copy:
         alignments_by_key = {(alignment.tree, alignment.node): alignment for alignment in alignments}

@@ -1,4 +1,8 @@
-"""The kinds of finding, and the value that describes one finding."""
+"""Defines findings, which are the problems that automatic checks find in a plan's content.
+
+A plan has development issues (themes), guidelines (approaches to an issue), indicators and projects. A live block is a
+chart or table that is generated from a measure, which is a statistic in the data catalogue.
+"""
 
 from __future__ import annotations
 
@@ -24,10 +28,10 @@ class Gap(StrEnum):
     TABLE_TOTAL = "table_total"  # `text` is "caption, row, column: stated total ≠ sum"
     PERSONAL_DATA = "personal_data"  # `text` names a column or paragraph of a chapter, never the number
     STALE_MENTION = "stale_mention"  # `text` is the mention of a table or figure
-    LIVE_UNRELEASED = "live_unreleased"  # `text` names the measure
+    LIVE_UNRELEASED = "live_unreleased"  # the measure named in `text` has not been released to the public
     LIVE_BEHIND = "live_behind"  # the measure changed after its release
     LIVE_BROKEN = "live_broken"
-    LESSONS_UNANSWERED = "lessons_unanswered"  # `text` is their number
+    LESSONS_UNANSWERED = "lessons_unanswered"  # `text` counts the unanswered lessons from evaluations
     PLAN_WITHOUT_TARGET = "plan_without_target"  # reported on the first issue
     PLAN_WITHOUT_ISSUE = "plan_without_issue"  # reported on the first target
     PLAN_ONLY_PROJECTS = "plan_only_projects"  # neither target nor issue; reported on the first project
@@ -71,7 +75,7 @@ class Gap(StrEnum):
     DUPLICATE = "duplicate"  # the project repeats `other`, whose name is `text`
     # `other` is the same work on another stretch or nearby, has the same name, or is a similar offer
     ALIKE = "alike"
-    LEFT_OF_OFFER = "left_of_offer"  # the object came from an offer whose answer does not include it
+    LEFT_OF_OFFER = "left_of_offer"  # left over from a province's proposal, but not accepted by the cluster
     OPEN_COMMENT = "open_comment"  # not part of the content, but has a rule at each step like the others
 
 
@@ -90,7 +94,8 @@ CITATION_GAPS: Final = (
 )
 """Findings about cited baselines.
 
-Their `text` is a period and version. It never holds the value, because the text is sealed with a dismissal.
+Their `text` is a period and version. It never holds the value, because a dismissal stores the text in the submitted
+plan.
 """
 GAPS_AFFECTING_TOTAL: Final = (
     Gap.DUPLICATE,
@@ -127,8 +132,10 @@ class ContentFinding:
     field: str = ""
     text: str = ""
     difference: int | None = None  # the stated total minus the computed total, in satang
+    # the ID of the second project, if the finding is about two similar ones
     other: str | None = None
     likely: Likeness | None = None  # the probable relationship between this project and `other`
+    # a writer's dismissal or classification
     answer: Answer | None = None
     computed: int = 0  # the computed total, in satang
     is_consequence: bool = False  # another open finding explains it

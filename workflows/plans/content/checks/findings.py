@@ -1,7 +1,8 @@
 """Checks a plan's content for missing links, wrong sums and years, missing baselines, and duplicates.
 
 Links are checked in both directions along the chain need → issue → guideline → indicator → project → activity. Each
-issue must also link to higher-level plans.
+issue must also link to higher-level plans, whose goals are the nodes of `Trees`. Each problem is a finding, and `Gap`
+is its kind. A project serves the objects that it links to.
 """
 
 from __future__ import annotations
@@ -80,8 +81,12 @@ def all_findings(
 ) -> list[ContentFinding]:
     """Return all findings with their answers, in the order of their objects. Duplicates come last.
 
-    For sets, projects and their parts, only the kinds in `of_projects` are returned. If `among` is given, the findings
-    are complete only for those projects. `strays` come from `strays_in`, and `baselines` come from `baseline_findings`.
+    For sets, projects and their parts, only the kinds in `project_gaps` are returned. If `project_uids` is given, the
+    findings are complete only for those projects.
+
+    The caller runs the checks that need the database. `stray_uids` are objects left over from provinces' offers to a
+    cluster, `baselines` are findings about cited statistics, and `live` are further findings, such as those about
+    charts that are generated from data.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
     project_sets = content.every(ProjectSet)
@@ -333,15 +338,15 @@ def _check_alignments(item: Item[Body], trees: Trees) -> Iterator[ContentFinding
                 yield ContentFinding(gap, item.uid, "alignments")
 
 
-def _check_duplicates(content: Content, among: Collection[str] | None) -> Iterator[ContentFinding]:
+def _check_duplicates(content: Content, project_uids: Collection[str] | None) -> Iterator[ContentFinding]:
     paired = set()
-    for pair in find_similar_pairs(content, among):
+    for pair in find_similar_pairs(content, project_uids):
         paired.add(pair.again.uid)
         code = Gap.DUPLICATE if pair.likely is Likeness.SAME else Gap.ALIKE
         yield ContentFinding(
             code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely
         )
-    for duplicate, first in find_similar_offered_projects(content, among):
+    for duplicate, first in find_similar_offered_projects(content, project_uids):
         if duplicate.uid not in paired:
             yield ContentFinding(Gap.ALIKE, duplicate.uid, "name", first.body.name, other=first.uid)
 

@@ -1,4 +1,4 @@
-"""Reports the lessons that a draft has neither used nor declined."""
+"""Reports the lessons from evaluations that a draft plan has neither used nor declined."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from workflows.plans.content.objects.tree import Content
 def lesson_findings(session: Session, content: Content) -> list[ContentFinding]:
     """Return one finding with the number of open lessons.
 
-    The finding omits the lessons' texts, because a dismissal is sealed with the plan.
+    The finding omits the lessons' texts, because dismissing it stores its text in the submitted plan.
     """
     if not content.items or not (count := open_lessons(session, content.frame.plan)):
         return []

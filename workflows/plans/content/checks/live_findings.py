@@ -1,4 +1,8 @@
-"""Finds live blocks that an edition would not show as the editor does."""
+"""Finds live blocks that a submitted (sealed) edition would not show as the editor does.
+
+A live block is a chart or table that is generated from the plan or from a measure in the statistics catalogue. The
+editor shows a measure's current values, but an edition shows only those that were released to the public.
+"""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ SHORT_HASH: Final = 8
 
 
 def table_in(block: Block) -> Table | None:
-    """Return the table of a block, or the values of its frozen chart as one."""
+    """Return a block's table. For a block with a stored chart, return the chart's values as a table."""
     if not block.chart:
         return block.table
     figure = render(from_json(block.chart), "th")

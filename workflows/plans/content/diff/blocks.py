@@ -1,4 +1,8 @@
-"""Compares two versions of a chapter by paragraph and by cell, ignoring formatting and row order."""
+"""Compares two versions of a chapter by paragraph and by cell, ignoring formatting and row order.
+
+A block is a paragraph, table or figure. A live block is generated from data, and its view is the way in which the data
+is shown.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,7 @@ from workflows.core.richtext.grid import grid, iter_placed_cells
 from workflows.core.richtext.walk import cell_text, run_text
 from workflows.plans.content.diff.block_text import row_text, table_in
 
+# An item's index in the old and in the new version, or None where it is missing.
 _Pair = tuple[int | None, int | None]
 
 
@@ -29,6 +34,7 @@ class BlockDifference(NamedTuple):
     aspect: str  # text, caption, source, footnote, link, alt, image, view or span
     old: str
     new: str
+    # the old and the new images
     images: tuple[Sequence[Image], Sequence[Image]] = ((), ())
     row: TableAxis | None = None
     column: TableAxis | None = None

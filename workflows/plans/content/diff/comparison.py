@@ -21,7 +21,7 @@ class ObjectChange:
 
     act: ChangeAction  # MOVED only if the object is otherwise unchanged
     item: Item[Body]
-    satang: int  # the increase in a project's budget
+    satang: int  # in satang; 0 unless the object is a project
     is_moved: bool = False
 
 

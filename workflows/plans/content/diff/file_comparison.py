@@ -1,4 +1,8 @@
-"""Compares two content files by their bytes, without parsing most of the objects that are identical."""
+"""Compares two content files by their bytes, without parsing most of the objects that are identical.
+
+A content file holds a plan's objects as canonical JSON, so equal objects have equal bytes. A segment is the unparsed
+entry of one object.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,7 @@ class ContentComparison(NamedTuple):
 
 
 def compare_content_files(old: bytes, new: bytes, *, known: Content | None = None) -> ContentComparison:
-    """Compare two canonical files. `known` is the new file's content, if the caller has parsed it."""
+    """Compare two canonical files. The caller can pass `new_content` if it has parsed the new file."""
     old_frame, old_segments = split_entries(old)
     new_frame, new_segments = split_entries(new)
     identical = {uid for uid, segment in new_segments.items() if old_segments.get(uid) == segment}
@@ -55,6 +59,7 @@ def compare_content_files(old: bytes, new: bytes, *, known: Content | None = Non
     old_items = {
         uid: item_from_entry(old_segments[uid].entry()) for uid in (to_parse & old_segments.keys()) - identical
     }
+    # Link targets and the parents of moved objects are parsed as well. The rest needs at most a placeholder.
     linked = {link.uid for item in (*new_items.values(), *old_items.values()) for link in item.body.links}
     linked |= {segments[uid].parent for uid in moved_uids for segments in (old_segments, new_segments)}
     new_items |= {uid: item_from_entry(new_segments[uid].entry()) for uid in identical - to_parse if uid in linked}
@@ -96,12 +101,14 @@ def _read_with_context(file: bytes, uid: str) -> Content:
     return Content(frame, filter(None, map(items.get, segments)))
 
 
-def _affected_uids(old: Mapping[str, RawEntry], new: Mapping[str, RawEntry], same: Collection[str]) -> set[str]:
+def _affected_uids(
+    old: Mapping[str, RawEntry], new: Mapping[str, RawEntry], unchanged_uids: Collection[str]
+) -> set[str]:
     """Return the IDs of changed objects, of the projects that contain them, and of all their descendants."""
     before = by_parent(old.values())
     after = by_parent(new.values())
-    roots = {uid for uid in (*old, *new) if uid not in same}
-    reordered = {uid for uid in same if before.get(uid) != after.get(uid)}
+    roots = {uid for uid in (*old, *new) if uid not in unchanged_uids}
+    reordered = {uid for uid in unchanged_uids if before.get(uid) != after.get(uid)}
     roots |= {
         project for uid in roots | reordered for segments in (old, new) if (project := _project_of(segments, uid))
     }

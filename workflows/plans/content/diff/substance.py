@@ -44,7 +44,7 @@ class Thresholds:
 
 @dataclass(frozen=True, slots=True)
 class ChangedShare:
-    """The changed part of an earlier total (`of`), with the threshold in per cent."""
+    """The changed part of an earlier total, with the threshold in per cent."""
 
     changed: int
     of: int
@@ -64,6 +64,7 @@ class Substance:
     money: ChangedShare  # the larger of the satang gained and lost by projects
     projects: ChangedShare  # projects that were added or removed
     gained: int  # satang added by new projects and by budget increases
+    # satang removed with projects and by budget cuts
     lost: int
 
     @property
@@ -146,6 +147,7 @@ def approved_by_committee(session: Session, document: Document) -> int | None:
         and decision.body in (DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)
         and decision.outcome in CONSENTING - {DecisionOutcome.SKIPPED}
     ]
+    # A correction takes the position of the decision that it corrects.
     last = max(approvals, key=lambda decision: decision.corrects or decision.id, default=None)
     return last.edition_number if last else None
 

@@ -1,4 +1,4 @@
-"""Converts the passages of one chapter to its blocks."""
+"""Converts the passages that were read from one chapter of a Word file to rich text blocks."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ from workflows.plans.content.document_reader.captions import with_captions
 def chapter_blocks(passages: Sequence[Passage], *, top_level: int = 0, paragraphs: Collection[str] = ()) -> list[Block]:
     """Return blocks with provisional IDs. By default, the highest of the headings gets the top level.
 
-    `paragraphs` are the texts already in the plan. A live block is a placeholder whose ID is its bookmark.
+    `paragraphs` are the texts already in the plan. A chart or table that is generated from data becomes a placeholder
+    whose ID is its bookmark.
     """
     top_level = top_level or min((passage.level for passage in passages if passage.level), default=1)
     blocks: list[Block] = []

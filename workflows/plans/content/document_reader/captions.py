@@ -1,6 +1,7 @@
-"""Attaches captions and source lines to their tables and figures.
+"""Attaches captions and source lines to their tables and figures when a Word file is imported.
 
-Typed caption numbers are removed, because the plan numbers its captions itself.
+Typed caption numbers are removed, because the plan numbers its captions itself. At this stage a block's `id` only holds
+hints from the Word reader, such as `CAPTION_STYLE` for a paragraph in Word's caption style.
 """
 
 from __future__ import annotations
@@ -68,7 +69,8 @@ class _CaptionAttacher:
                 title = title[match.end() :]
             if block == MISSING_FIGURE:
                 self._done += [*caption, *unit, *source]
-            elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
+            # "(continued)" gets no number
+            elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):
                 self._done += [*caption, *unit, replace(block, source=_source_text(source))]
             else:
                 if block.caption not in title:

@@ -1,4 +1,8 @@
-"""Finds the headings that have no style: short lines that stand out and are numbered, by hand or by Word."""
+"""Finds the headings of a Word file that have no style: short lines that stand out and are numbered.
+
+A passage is a paragraph or table of the file. Its `level` is its heading level, or 0 for other text. Its `label` is the
+number that Word generates for it, and its `pieces` are its runs of text.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,9 @@ _NUMBER: Final = re.compile(
     r"|(?P<single>\d{1,2})(?:\.(?!\d) ?| )",
     re.IGNORECASE,
 )
+# A number before one of these units, such as baht or years, is a quantity and not a heading's number.
 _MEASURE: Final = re.compile(r"%|(?:ล้าน|แสน|พัน)?บาท|ล้าน(?!นา)|(?:ไร่|คน|ราย|แห่ง|ตัน|ปี|เท่า|น\.|กม\.|กิโลเมตร)(?: |$)")
+# Headings that have no number, such as the preface, bibliography and appendices.
 _UNNUMBERED: Final = re.compile(
     r"คำนำ|บทนำ|บทสรุป(?:สำหรับ)?ผู้บริหาร|บรรณานุกรม|เอกสารอ้างอิง|ภาคผนวก(?: (?:[ก-ฮ]|\d{1,2})\.?(?: .*)?)?"
 )

@@ -49,7 +49,10 @@ def mentions_in(text: str) -> Iterator[Mention]:
 def doubtful_mentions(
     mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]
 ) -> list[Mention]:
-    """Return a paragraph's mentions that match no caption, or that introduce a caption with another number."""
+    """Return a paragraph's mentions that match no caption, or that introduce a caption with another number.
+
+    `known` holds the labels of all captions, and `following` those directly below the paragraph.
+    """
     mismatched_words = {word for word, _number in {*following} - {mention.label for mention in mentions}}
     return [mention for mention in mentions if mention.label not in known or mention.label[0] in mismatched_words]
 

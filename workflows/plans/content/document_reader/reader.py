@@ -1,10 +1,11 @@
 """Reads a Word document, which it recognises by content rather than by file name.
 
-The reader leaves out a table of contents, and removes the page numbers and catchwords that people type at page breaks,
-as in official letters. It reports phone and ID numbers, by column if they are in a table.
+The result is a list of passages (paragraphs and tables) for importing into a plan. The reader leaves out a table of
+contents, and removes page marks: the page numbers and catchwords (the next page's first words) that people type at page
+breaks. It reports phone and ID numbers, by column if they are in a table.
 
 If the file is a plan book that this application generated, only its written chapters are read, and its lists are
-restored.
+restored. Bookmarks (`mark`) identify such a book's chapters and its generated parts.
 """
 
 from __future__ import annotations
@@ -294,6 +295,7 @@ def without_page_marks(passages: Iterable[RawPassage]) -> list[RawPassage]:
     non_empty = [
         index for index, paragraph in enumerate(paragraphs) if paragraph.passage.pieces or paragraph.passage.cells
     ]
+    # Go backwards, because a catchword is recognised by the text that follows it.
     following = ""
     for before, index, after in reversed(
         list(zip([0, *non_empty], non_empty, [*non_empty[1:], len(paragraphs)], strict=False))
@@ -306,9 +308,9 @@ def without_page_marks(passages: Iterable[RawPassage]) -> list[RawPassage]:
             at_top = _is_catchword(
                 _start_of(paragraphs[before]), following, is_placed=_is_right_aligned(paragraphs[before])
             )
-            is_aside = (paragraph.is_centred or _is_right_aligned(paragraph)) and not passage.level
+            is_centred_or_right = (paragraph.is_centred or _is_right_aligned(paragraph)) and not passage.level
             is_number = _DASHED_PAGE_NUMBER.fullmatch(text) or (
-                (at_break or at_top) and is_aside and _BARE_PAGE_NUMBER.fullmatch(text)
+                (at_break or at_top) and is_centred_or_right and _BARE_PAGE_NUMBER.fullmatch(text)
             )
             if is_number or _is_catchword(text, following, is_placed=at_break or _is_right_aligned(paragraph)):
                 paragraphs[index] = replace(
@@ -356,7 +358,10 @@ def _compact(text: str) -> str:
 
 
 def _is_catchword(text: str, following: str, *, is_placed: bool) -> bool:
-    """Return whether a text is a catchword: the next page's first words, with a slash, dots or both."""
+    """Return whether a text is a catchword: the next page's first words, with a slash, dots or both.
+
+    `is_placed` means that the text is where catchwords usually are: right-aligned or at a page break.
+    """
     words = text.strip("/.…")
     has_slash = text.strip(".…") != words
     has_dots = text.rstrip("/").endswith(("..", "…"))

@@ -1,4 +1,4 @@
-"""Removes from a document the images that its plan has no space for."""
+"""Removes from an imported Word document the images that would exceed the plan's storage quota."""
 
 from __future__ import annotations
 

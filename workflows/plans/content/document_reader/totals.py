@@ -15,6 +15,7 @@ from workflows.imports.readers.formats.docx.grid import flatten_cell_text
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.amounts import is_blank_cell, named_scale, read_number
 
+# Headings of percentages, averages, rates and indexes.
 _NOT_SUMMABLE: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
 _MIN_ROWS: Final = 2
 _MAX_MAGNITUDE: Final = 10**18
@@ -49,7 +50,7 @@ class WrongTotal(NamedTuple):
     heading: str
     stated: Decimal
     difference: Decimal  # the stated total minus the computed sum
-    satang: int  # the difference
+    satang: int  # the difference as money, scaled by a unit such as "million baht" in the heading or caption
 
 
 def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str) -> Iterator[WrongTotal]:

@@ -101,23 +101,26 @@ class _ContentsFinder:
         return len(set(pages)) >= _MIN_UNTITLED_ENTRIES and pages == sorted(pages)
 
     def _find_end(self, start: int) -> int:
-        """Return the position after the last line of the contents that begin at a position."""
+        """Return the position after the last line of the contents that begin at a position.
+
+        Unrecognised lines stay pending, and become part of the contents if another entry follows them.
+        """
         end = start + 1
-        listed = {self._stem(self._filled[start])}
+        listed_stems = {self._stem(self._filled[start])}
         openings = {self._openings[self._filled[start]]}
-        has_pages = has_bare_lines = False
+        has_pages = has_pageless_entries = False
         for position in range(start + 1, len(self._filled)):
             index = self._filled[position]
             is_title = self._is_title(index)
             is_entry = self._is_entry(index, is_first=not has_pages and end == position)
             is_listed = self._openings[index] in openings
             begins_text = not (is_entry or is_title) and (
-                self._begins_text(position, listed) or (is_listed and self._is_chapter_heading(index))
+                self._begins_text(position, listed_stems) or (is_listed and self._is_chapter_heading(index))
             )
             may_lack_page = not (is_listed or has_pages or self._is_on_new_page(position))
             points_ahead = self._points_ahead(index, may_lack_page=may_lack_page, follows_entry=end == position)
             if end > start + 1 and self._are_last_lines(
-                end, position, is_usual=has_bare_lines and (begins_text or is_title)
+                end, position, is_usual=has_pageless_entries and (begins_text or is_title)
             ):
                 end = position
             pending = self._filled[end:position]
@@ -127,10 +130,10 @@ class _ContentsFinder:
                 end = position + 1
                 has_pages = False
             elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
-                has_bare_lines |= bool(pending)
+                has_pageless_entries |= bool(pending)
                 ends_in_page = is_entry or (points_ahead and self._may_have_page(index))
                 has_pages |= ends_in_page and not _COLUMNS.fullmatch(self._texts[index])
-                listed.update(map(self._stem, (*pending, index)))
+                listed_stems.update(map(self._stem, (*pending, index)))
                 openings.update(self._openings[line] for line in (*pending, index))
                 end = position + 1
             elif not self._may_wait(index, pending):

@@ -1,4 +1,4 @@
-"""Offers the needs that agencies stated with their data, and adds them to the plan."""
+"""Lists the local needs that agencies reported along with their data, and adds chosen ones to the plan."""
 
 from __future__ import annotations
 
@@ -42,6 +42,7 @@ def agency_needs(session: Session, plan: Document) -> list[AgencyNeed]:
         for text in dict.fromkeys(
             _LIST_MARK.sub("", tidy(line)) for line in PUBLIC_ANSWER.mask(reply.needs).splitlines()
         )
+        # "none"
         if text not in {"", "ไม่มี"}
     ]
 

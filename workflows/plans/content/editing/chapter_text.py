@@ -21,6 +21,7 @@ from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
 from workflows.plans.content.objects.codec import MAX_BYTES, checked_blocks, clean, read, to_json
 from workflows.plans.content.objects.kinds import Section
 
+# One person's side of an editing conflict: blocks, a field's text, or None if it was removed.
 Version = Block | tuple[Block, ...] | str | None
 _FORMAT: Final = attrgetter("bold", "italic", "underline", "superscript", "subscript", "link", "footnote")
 _EMPTY_CELL: Final = (Block(),)

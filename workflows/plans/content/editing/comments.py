@@ -2,8 +2,8 @@
 
 Each comment has an owner, who is notified, and is resolved ("settled") before the plan is submitted.
 
-Comments are not sealed with the plan. The plan's unit reads all of them, and an office reads those that it wrote or
-owns.
+Comments are not submitted with the plan. The province or cluster that writes the plan reads all of them. An office that
+was assigned some objects (its share) reads those that it wrote or owns.
 """
 
 from __future__ import annotations
@@ -158,6 +158,7 @@ def add_comment(
         owner=owner,
         owner_position=position,
         asked_by=uow.actor.id,
+        # the author's position
         asked_as=uow.actor.capacity.partition("#")[0],
         asked_at=uow.now,
         answer="",
@@ -195,6 +196,7 @@ def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = ""
     update_if_open = update(ContentComment).filter_by(id=number, settled_at=None).returning(ContentComment.id)
     if session.scalar(update_if_open.values(answer=answer, settled_by=uow.actor.id, settled_at=uow.now)) is None:
         raise CommentSettled
+    # Mark the owner's notification about this comment as dealt with.
     settle_proposal(session, [row.owner], key_prefix=_notification_key(row), now=uow.now, kind=MessageKind.PLAN_COMMENT)
     if may_act_in(session, row.asked_by, [row.asked_as], uow.now):
         _notify_about_comment(uow, content, row, row.asked_by, row.asked_as, answer=answer)
@@ -205,9 +207,13 @@ def may_settle(row: ContentComment, document: Document, person: str, positions: 
     return person == row.asked_by or row.owner_position in positions or drafters_of(document) in positions
 
 
-def comment_visibility(office: Collection[str] | None) -> ColumnElement[bool]:
+def comment_visibility(office_positions: Collection[str] | None) -> ColumnElement[bool]:
     """Return the condition for comments that an office's positions may read. None means the plan's unit."""
-    return true() if office is None else ContentComment.owner_position.in_(office) | ContentComment.asked_as.in_(office)
+    return (
+        true()
+        if office_positions is None
+        else ContentComment.owner_position.in_(office_positions) | ContentComment.asked_as.in_(office_positions)
+    )
 
 
 def open_comments(session: Session, document_id: int) -> Sequence[ContentComment]:

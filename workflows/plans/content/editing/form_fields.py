@@ -1,4 +1,8 @@
-"""Converts an object's fields to and from form texts. Text that cannot be parsed is kept as typed."""
+"""Converts a plan object's fields to and from form texts. Unparseable text is kept as typed.
+
+A key is a field name such as `name`, a yearly figure such as `targets.2028`, or `link.<ID>` for the checkbox of a link
+to another object.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +83,7 @@ def without_unit(key: str, text: str, unit: str) -> str:
     if not unit or not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
         return text
     bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
+    # The money parser is reused to expand words such as "million".
     if (
         contains_multiplier(bare)
         and not contains_multiplier(unit)
@@ -110,7 +115,7 @@ def format_field(body: Body, key: str) -> str:
     return str(field_value.name or field_value.unit or "") if isinstance(field_value, Party) else str(field_value or "")
 
 
-def apply_field(body: Body, key: str, text: str, load_surroundings: Callable[[], Surroundings]) -> Body:
+def apply_field(body: Body, key: str, text: str, load_matcher: Callable[[], Surroundings]) -> Body:
     """Return a copy of an object with one field set from normalised text.
 
     Raises:
@@ -129,9 +134,9 @@ def apply_field(body: Body, key: str, text: str, load_surroundings: Callable[[],
         return replace(body, urgency=rank).with_typed_text(key, text if rank is None else "")
     value: object = text
     if text and key == "place":
-        value = load_surroundings().sure_place(text)
+        value = load_matcher().sure_place(text)
     elif text and key == "owner":
-        value = Party(name=text, unit=load_surroundings().office(text))
+        value = Party(name=text, unit=load_matcher().office(text))
     others = {name: field_value for name, field_value in plain(body).items() if name != key}
     return read(type(body), {**others, key: plain(value)} if text else others)
 

@@ -1,4 +1,8 @@
-"""Saves a form by merging the user's changes since the page loaded into the current object."""
+"""Saves a form by merging the user's changes since the page loaded into the current object.
+
+`base` holds the values with which the page loaded, `yours` the submitted ones and `theirs` the stored ones. A clash is
+a field that both sides changed differently.
+"""
 
 from __future__ import annotations
 
@@ -112,10 +116,10 @@ def _merge_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Submitte
         base["name"] = without_number(base["name"])
         yours["name"] = without_number(yours["name"])
     merged = merge(base, yours, theirs, form.chosen)
-    load_surroundings = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
+    load_matcher = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
     for key, text in merged.kept.items():
         if text != theirs[key]:
-            body = form_fields.apply_field(body, key, text, load_surroundings)
+            body = form_fields.apply_field(body, key, text, load_matcher)
     if isinstance(body, Indicator) and "source" in keys:  # the form must show that a cited source was removed
         merged.kept["source"] = form_fields.normalize_input("source", without_stale_citation(body).source)
     outcome.values |= override_conflicts(merged.kept, yours, merged.clashes)

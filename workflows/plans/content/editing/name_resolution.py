@@ -1,4 +1,8 @@
-"""Resolves typed names throughout a plan, to existing offices, areas and objects or to new objects."""
+"""Resolves typed names throughout a plan, to existing offices, areas and objects or to new objects.
+
+A typed name is free text, usually from an imported list, that is not linked to anything yet. An issue is one of the
+plan's strategic themes, and a guideline is an approach to an issue.
+"""
 
 from __future__ import annotations
 
@@ -63,7 +67,7 @@ def match_candidates(session: Session, content: Content, field: str) -> dict[str
 def find_certain_matches(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
     """Return the unambiguous match of each typed name by its key, allowing for spelling and abbreviation."""
     fields = {typed_name.field for typed_name in typed}
-    surroundings = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
+    matcher = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
     objects = {name: NameIndex(objects_for(content, name)) for name in fields}
     matches = {}
     for typed_name in typed:
@@ -72,7 +76,7 @@ def find_certain_matches(session: Session, content: Content, typed: Sequence[Typ
             target, is_guessed = objects[typed_name.field].find(typed_name.stem)
         if target is not None and not is_guessed:
             matches[typed_name.key] = target.uid
-        elif surroundings is not None and typed_name.field == OFFICE and (code := surroundings.office(typed_name.text)):
+        elif matcher is not None and typed_name.field == OFFICE and (code := matcher.office(typed_name.text)):
             matches[typed_name.key] = code
     return matches
 
@@ -119,6 +123,7 @@ def _apply_choice(copy: WorkingCopy, typed: TypedName, choice: str, label: str) 
         name = stored_name(typed.text) if typed.field == Kind.ISSUE else typed.text
         copy.add(Item(uid=choice, parent=parent, body=BODIES[Kind(typed.field)](name=name)))
     target = copy.find(choice)
+    # Matching a name is not a review, so each object keeps its `unseen` mark.
     for item in filter(None, map(copy.find, typed.uids)):
         if typed.field == OFFICE:
             copy.change(item.uid, with_office(item.body, typed, choice, label), seen=not item.unseen)

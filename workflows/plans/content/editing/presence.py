@@ -47,6 +47,7 @@ class CommentPreview:
     text: str
     quote: str
     by: str  # the author's name
+    # the name of the person who is asked to resolve it
     owner: str
     is_yours: bool
     at: dt.datetime
@@ -132,7 +133,7 @@ def load_collaboration(
 ) -> Collaboration:
     """Return the other current writers and the open comments.
 
-    If `office` gives an office's positions, only the comments that those positions wrote or own are returned.
+    If `office_positions` is given, only the comments that those positions wrote or own are returned.
     """
     rows = _COLLABORATION_QUERY.rows(session.connection(), {"plan": document_id, "since": now - RECENT_SAVE_WINDOW})
     rows_by_type: dict[str, list[dict[str, Any]]] = {"comment": [], "present": [], "saved": []}

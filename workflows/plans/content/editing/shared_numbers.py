@@ -1,4 +1,8 @@
-"""Asks whether imported issue names that carry the same number are one issue or several."""
+"""Asks whether imported names with the same number are one development issue or several.
+
+For example, a list may have both "2. Tourism" and "2. Tourism (continued)". `chosen` maps the key of each unmatched
+name to the user's choice for it.
+"""
 
 from __future__ import annotations
 
@@ -43,15 +47,15 @@ class SharedNumber:
 
 def shared_numbers(content: Content, chosen: Mapping[str, str]) -> list[SharedNumber]:
     """Return the questions that the choices raise, in the order in which the issues would be added."""
-    holders: defaultdict[int | None, dict[str, str]] = defaultdict(dict)
+    issues_by_number: defaultdict[int | None, dict[str, str]] = defaultdict(dict)
     for uid, issue in numbered_issues(content).items():
-        holders[issue.number][uid] = issue.label
+        issues_by_number[issue.number][uid] = issue.label
     questions = []
     for name in _additions(content, chosen):
         if number := typed_number(name.text):
-            if holders[number]:
-                questions.append(SharedNumber(name, dict(holders[number])))
-            holders[number][name.key] = name.text
+            if issues_by_number[number]:
+                questions.append(SharedNumber(name, dict(issues_by_number[number])))
+            issues_by_number[number][name.key] = name.text
     return questions
 
 

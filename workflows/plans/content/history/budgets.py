@@ -1,4 +1,8 @@
-"""Treats a project's budget as one unit in undo. Restoring single years would count money twice after it has moved."""
+"""Treats a project's budget as a whole in undo.
+
+Restoring single years would count money twice after it has moved. `ChangeUnits` holds an object's values under keys
+such as `money/2028/asked/1`.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,7 @@ from workflows.plans.content.objects.values import Stage
 from workflows.plans.content.storage.change_log import Entry, Log
 from workflows.plans.content.storage.working_copy import ChangeAction
 
+# `typed` holds amounts that could not be parsed
 _AMOUNTS: Final = ("money", "typed")
 _DEPENDENT: Final = ("stated_total", "first_year", "last_year")
 
@@ -41,7 +46,10 @@ def with_budget(body: Body, budget: ChangeUnits) -> Body:
 
 
 def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str, str]:
-    """Return the projects in which a step's amounts were changed again, each with one of the affected objects."""
+    """Return the projects whose amounts were changed again after these log entries.
+
+    Each project's ID maps to the ID of one affected object.
+    """
     changes: defaultdict[tuple[str, str], list[list[ChangeUnits]]] = defaultdict(list)
     for entry in entries:
         if entry.act is ChangeAction.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
@@ -52,6 +60,7 @@ def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str
         old_budgets, new_budgets = zip(*field_changes, strict=True)
         if old_budgets != new_budgets and isinstance(item.body, Project | Activity):
             present = budget_of({field: plain(item.body).get(field)})
+            # There is no conflict if the old budget is back, or if no other edit came between or after the entries.
             if present != old_budgets[0] and (*old_budgets[1:], present) != new_budgets:
                 conflicts[uid if isinstance(item.body, Project) else item.parent or ""] = uid
     return conflicts

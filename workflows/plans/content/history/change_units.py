@@ -1,4 +1,7 @@
-"""Splits an object into pieces that change independently, such as a field, paragraph or yearly amount."""
+"""Splits a plan object into change units, so that undo can revert one without touching the others.
+
+A change unit, or piece, is a value that changes independently, such as a field, paragraph or yearly amount.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from workflows.plans.content.objects.values import Block, Kind
 ChangeUnits = dict[str, Any]
 """JSON values keyed by `field`, or by `field/identity/occurrence` for the elements of a list."""
 
+# For each list field, the attributes that identify one of its elements.
 _IDENTITY_FIELDS: Final = {
     "blocks": ("id",),
     "values": ("year",),

@@ -1,4 +1,8 @@
-"""Lists the changes that others made to an office's projects and indicators since its first edit."""
+"""Lists the changes that others made to an office's projects and indicators since its first edit.
+
+An office's share is the part of a plan that it was assigned to write. A cell is one yearly number: an amount, keyed by
+its year, or an indicator's figure, with a key such as `targets.2028`.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,8 @@ class ChangesByOthers:
     by: list[str] = field(default_factory=list)  # names, the latest first
     is_indicator: bool = False
     former_name: str = ""
-    amounts: dict[tuple[int, str], tuple[int, int]] = field(default_factory=dict)  # satang, by year and activity
+    # Satang before and after, by year and activity.
+    amounts: dict[tuple[int, str], tuple[int, int]] = field(default_factory=dict)
     figures: dict[str, tuple[Decimal | None, Decimal | None]] = field(default_factory=dict)  # before and after, by cell
     fields: set[str] = field(default_factory=set)  # changed fields; `activities` covers any activity
     is_removed: bool = False
@@ -44,7 +49,7 @@ class ChangesByOthers:
 
     @property
     def satang(self) -> int:
-        """The increase in the requested budget."""
+        """The increase in the requested budget, in satang."""
         return sum(after - before for before, after in self.amounts.values())
 
 
@@ -55,6 +60,7 @@ def find_changes_by_others(
     log = ContentChange
     unit = share.office.unit
     in_plan = log.document_id == document.id
+    # A capacity is the position in which a user acted: "role@unit", optionally followed by a "#" suffix.
     by_office = log.capacity.endswith(f"@{unit}") | log.capacity.contains(f"@{unit}#")
     first_edit_id = session.scalar(select(func.min(log.id)).where(in_plan, by_office))
     if first_edit_id is None:
@@ -62,11 +68,11 @@ def find_changes_by_others(
     project_of = {item.uid: uid for uid in share.projects for item in content.within(uid)}
     indicator_names = {item.uid: item.body.called for item in content.every(Indicator) if share.has(content, item.uid)}
     project_of |= {uid: uid for uid in indicator_names}
-    was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
+    office_was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
     change_log = Log(session, document.id)
     by_others = (log.id > first_edit_id) & ~by_office & (log.field != "answers")
-    concerns = log.uid.in_(project_of) | has_action(ChangeAction.REMOVED) | was_named
-    rows = change_log.latest(by_others, ~has_action(ChangeAction.MOVED), concerns, most=_MAX_ENTRIES)
+    is_relevant = log.uid.in_(project_of) | has_action(ChangeAction.REMOVED) | office_was_named
+    rows = change_log.latest(by_others, ~has_action(ChangeAction.MOVED), is_relevant, most=_MAX_ENTRIES)
     removed = {row.uid: row.old for row in rows if row.act is ChangeAction.REMOVED}
     touched = {*share.projects, *(row.uid for row in rows)}
     names = {item.uid: item.body.name for item in content.every(Project) if item.uid in touched} | indicator_names

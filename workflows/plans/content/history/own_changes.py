@@ -1,4 +1,8 @@
-"""Groups a user's changes into steps. A step is one action, or successive saves of the same pieces."""
+"""Groups a user's changes to a plan into steps that can be undone.
+
+A step is one action, or successive saves of the same pieces. A piece (change unit) is a field, paragraph or yearly
+amount.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +80,7 @@ def own_steps(
 ) -> tuple[list[EditStep], int | None]:
     """Return a page of an actor's latest steps, and the `before` value for the next page.
 
-    If `about` is given, only the steps that touch those objects are returned.
+    If `object_uids` is given, only the steps that touch those objects are returned.
     """
     log = ContentChange
     by_actor = written_by_actor(document, actor)

@@ -1,4 +1,4 @@
-"""Reconstructs a working copy at an earlier time by reading its change log backwards."""
+"""Reconstructs a plan's editable content at an earlier time by reading its change log backwards."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ from workflows.plans.models import Document
 
 
 def content_file_at(session: Session, document: Document, moment: dt.datetime) -> bytes:
-    """Return the working copy at a given time as a canonical file. Answers to findings are not rewound."""
+    """Return the working copy at a given time, in the JSON format of a submitted edition.
+
+    The writers' answers to the findings of automatic checks are not rewound.
+    """
     frame = frame_of(session, document)
     connection = session.connection()
     copy = _RewindableCopy(in_order(map(StoredRow._make, connection.execute(STORED, {"plan": document.id}))))
@@ -56,6 +59,7 @@ class _RewindableCopy:
             self._rows[uid] = row._replace(parent=old["parent"])
 
     def _place(self, uid: str, old: Any) -> None:
+        """Put an object back in its logged place. `before` in the log is the ID of its next sibling."""
         siblings = self._orders[old["parent"]]
         if "before" not in old:  # removed with its parent; such entries are read from last to first
             siblings.insert(0, uid)

@@ -1,4 +1,8 @@
-"""Undoes a user's own step in a working copy, asking first if later changes conflict with it."""
+"""Undoes a user's own step in a plan's working copy, asking first if later changes conflict with it.
+
+A step is a range of change log entries. It is reverted piece by piece, where a piece (change unit) is a field,
+paragraph or yearly amount. An office can undo only within its share, which is the part of the plan assigned to it.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,8 @@ class ConflictKind(StrEnum):
     MOVED = "moved"
     USED = "used"  # the step added it, and it has since been changed, given parts, linked to or assigned
     GONE = "gone"  # it or its parent was removed, or is no longer in this office's share
-    ANSWERED = "answered"  # the step removed it, and the offer from which it came has another answer
+    # the step removed a province's offered project, and the offer has since been answered again
+    ANSWERED = "answered"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +55,9 @@ class UndoConflict:
     since: ConflictKind
     uid: str
     item: Item[Body] | None = None  # None if the user may not see the object
+    # the conflicting values as they are now
     present: ChangeUnits = field(default_factory=dict)
+    # the same values if the step is undone
     undone: ChangeUnits = field(default_factory=dict)
     parts: Sequence[Item[Body]] = ()  # descendants that would be removed with the object
     by: Sequence[str] = ()  # the people who have edited these objects since
@@ -66,6 +73,7 @@ class UndoQuestion:
     """
 
     obstacles: Sequence[UndoConflict]
+    # whether some of the step can be undone without a conflict
     has_rest: bool
 
     @property
@@ -120,7 +128,10 @@ def undo(
 
 
 class Reversal:
-    """The changes that would undo some log entries. Nothing is written until `carry_out` is called."""
+    """The changes that would undo some log entries. Nothing is written until `carry_out` is called.
+
+    With `overrules`, later changes that conflict are overwritten instead of kept.
+    """
 
     def __init__(
         self, uow: UnitOfWork, copy: WorkingCopy, entries: Sequence[Entry], *, overrules: bool = False
@@ -136,8 +147,10 @@ class Reversal:
         has_copies = any(entry.act is ChangeAction.REMOVED and entry.old.get("derived_from") for entry in entries)
         self._offers = offers_to(uow.session, copy.document) if has_copies else []
         self._barred: set[str] = set()
+        # each object with its former next sibling
         self._to_restore: dict[str, tuple[Item[Body], str | None]] = {}
         self._bodies: dict[str, Body] = {}
+        # the former parent and next sibling
         self._moves: dict[str, tuple[str | None, str | None]] = {}
         for entry in entries:
             if entry.act is ChangeAction.REMOVED and entry.uid not in self._content.items:
@@ -155,17 +168,17 @@ class Reversal:
                 and entry.uid not in self._to_restore
             ):
                 changes.setdefault(entry.uid, []).append(entry)
-        conflicts = {
+        budget_conflicts = {
             uid: affected_uid
             for uid, affected_uid in conflicting_projects(self._content, entries).items()
             if copy.can_edit(uid) and uid not in added
         }
-        self._in_conflict = {item.uid: item.body for uid in conflicts for item in self._with_activities(uid)}
+        self._in_conflict = {item.uid: item.body for uid in budget_conflicts for item in self._with_activities(uid)}
         for uid, object_entries in changes.items():
             self._plan_revert(uid, object_entries)
-        if conflicts:
+        if budget_conflicts:
             earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._in_conflict)
-            for project, uid in conflicts.items():
+            for project, uid in budget_conflicts.items():
                 self._restore_budget(project, uid, earlier)
             added = {uid: item for uid, item in added.items() if overrules or uid not in self._in_conflict}
         self._to_remove = list(self._find_removable(added))

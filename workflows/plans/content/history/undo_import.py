@@ -1,4 +1,8 @@
-"""Undoes an import of projects, indicators or text from the plan's change log."""
+"""Undoes an import of projects, indicators or text from the plan's change log.
+
+A dependency is a later use of the imported items that prevents the undo, such as an edit, a comment or the submission
+(sealing) of the edition. A stored import's `scope` is the plan's ID.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ from workflows.plans.states import EditionState
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# For the preview: what the import did, and what the undo will do.
 _LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED: ("deleted", "restored")}
 
 
@@ -83,26 +88,26 @@ class UndoContentImport(UndoImport):
         reversal = Reversal(uow, copy, entries)
         names = _names(uow, document, entries)
         assigned = assigned_parts(uow, document)
-        present = copy.content().items
+        current_items = copy.content().items
         for conflict in reversal.obstacles:
             is_assigned = (
                 conflict.uid in assigned
                 if conflict.since is ConflictKind.USED
-                else conflict.since is ConflictKind.GONE and conflict.uid in present
+                else conflict.since is ConflictKind.GONE and conflict.uid in current_items
             )
             yield Dependency(Use.ASSIGNED if is_assigned else _use_of(conflict), names[conflict.uid])
         if not reversal.obstacles and not reversal.does_anything:
             raise NothingToUndo
         added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
-        parents = {present[uid].parent for uid in names if uid in present}
+        parents = {current_items[uid].parent for uid in names if uid in current_items}
         for use, uid, referenced_at in _references(uow.session, document):
             is_affected = uid in names or (use is Use.OFFERED and uid in parents)  # an offer includes the activities
             if (
                 is_affected
-                and uid in present
+                and uid in current_items
                 and (uid in added or (referenced_at is not None and referenced_at >= entries[0].at))
             ):
-                yield Dependency(use, present[uid].body.called)
+                yield Dependency(use, current_items[uid].body.called)
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
@@ -131,7 +136,10 @@ class UndoContentImport(UndoImport):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        """Log restored values as imported, unless a person had typed them. The next import protects only those."""
+        """Undo the import, logging each restored value as imported unless a person had typed it.
+
+        The distinction matters because the next import protects only manual edits.
+        """
         entries = _import_entries(uow, stored)
         earlier = (
             ContentChange.document_id == int(stored.scope),
@@ -141,15 +149,15 @@ class UndoContentImport(UndoImport):
         last = select(func.max(ContentChange.id)).where(*earlier).group_by(ContentChange.uid, ContentChange.field)
         by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == ChangeAction.CHANGED)
         added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
-        typed = {
+        manual_fields = {
             (uid, field)
             for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
             if uid not in added
         }
         with writing_parts(uow, self.target_key(uow.session, stored)) as copy:
-            for is_typed in (False, True):
-                copy.by_list = not is_typed
-                batch = [entry for entry in entries if ((entry.uid, entry.field) in typed) is is_typed]
+            for is_manual in (False, True):
+                copy.by_list = not is_manual
+                batch = [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]
                 Reversal(uow, copy, batch, overrules=True).carry_out()
 
 

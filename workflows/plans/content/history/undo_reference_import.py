@@ -1,4 +1,8 @@
-"""Undoes the import of a reference tree. Editions sealed in the meantime keep the tree that applied then."""
+"""Undoes the import of a reference tree, which lists the goals of a national or regional plan.
+
+Plans that link to a newly imported goal prevent the undo. Editions that were submitted in the meantime keep the tree
+that applied then.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ class UndoTreeImport(UndoImport):
             versions = trees_for(session, frame.unit, frame.fiscal_year, ()).versions
             return document.title if versions.get(version.code) is version else None
 
+        # `unseen` objects were carried over from an earlier plan and have not been reviewed.
         linking = select(ContentObject.document_id, ContentObject.body).where(
             ~ContentObject.unseen, ContentObject.body.contains(f'"tree":"{version.code}"', autoescape=True)
         )

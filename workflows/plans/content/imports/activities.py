@@ -1,4 +1,8 @@
-"""Converts activities to rows of an exported workbook, and edited rows to changes in the plan."""
+"""Converts activities to rows of an exported workbook, and edited rows to changes in the plan.
+
+An activity is a part of a project, and holds its amounts. A `Doubt` marks a cell that needs review, and an object's
+`typed` entries hold text that could not be parsed.
+"""
 
 from __future__ import annotations
 
@@ -54,40 +58,38 @@ class ActivityLines:
     def __init__(
         self, content: Content, projects: ProjectLines, lines: Sequence[ListRow], owners: Sequence[ListRow]
     ) -> None:
-        """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
+        """Take all `rows` of the file, and the `original_rows` whose ID was not copied from another row."""
         self._content = content
         self._projects = projects
         self._copied_from = {
-            line.at: content.items[line.uid].parent for line in lines if line.uid and line.uid in content.items
+            row.at: content.items[row.uid].parent for row in lines if row.uid and row.uid in content.items
         }
         self._named: defaultdict[str, set[str]] = defaultdict(set)
         for project in content.every(Project):
             self._named[key_of(project.body.name)].add(project.uid)
         uids = {item.uid for item in content.every(Project)}
-        existing_project_lines = {
-            line.at: line for line in owners if line.kind is ListKind.PROJECTS and line.uid in uids
-        }
-        for line in existing_project_lines.values():  # the file may rename a project
-            self._named[key_of(line.text("name"))].add(line.uid or "")
+        existing_project_rows = {row.at: row for row in owners if row.kind is ListKind.PROJECTS and row.uid in uids}
+        for row in existing_project_rows.values():  # the file may rename a project
+            self._named[key_of(row.text("name"))].add(row.uid or "")
         self._new = {
-            key_of(line.text("name"))
-            for line in lines
-            if line.kind is ListKind.PROJECTS and line.at not in existing_project_lines
+            key_of(row.text("name"))
+            for row in lines
+            if row.kind is ListKind.PROJECTS and row.at not in existing_project_rows
         }
-        self._repeated = self._new & {key_of(line.text("name")) for line in existing_project_lines.values()}
+        self._repeated = self._new & {key_of(row.text("name")) for row in existing_project_rows.values()}
 
-    def is_of_new_project(self, line: ListRow) -> bool:
+    def is_of_new_project(self, row: ListRow) -> bool:
         """Return whether a row names a project that the same file adds."""
-        key = key_of(line.text(PROJECT))
+        key = key_of(row.text(PROJECT))
         return key in self._new and not self._named[key]
 
-    def matching_projects(self, line: ListRow) -> list[Item[Activity]]:
+    def matching_projects(self, row: ListRow) -> list[Item[Activity]]:
         """Return the activities that have the row's project and name."""
-        siblings = self._content.parts(self._project_of(line) or "", Activity)
+        siblings = self._content.parts(self._project_of(row) or "", Activity)
         return [
             activity
             for activity in siblings
-            if comparable_text(activity.body.name) == comparable_text(line.text("name"))
+            if comparable_text(activity.body.name) == comparable_text(row.text("name"))
         ]
 
     def outcome(self, line: ListRow, existing: Item[Activity] | None) -> RowOutcome:
@@ -104,29 +106,30 @@ class ActivityLines:
         if line.text("name") and comparable_text(line.text("name")) != comparable_text(body.name):
             body = replace(body, name=line.text("name"))
             outcome.changed.add("name")
-        unread, body = with_money(line, Project(typed=body.typed), [replace(item, body=body)], outcome)
-        body = _with_expense(line, replace(body, typed=unread.typed), outcome)
+        # The money import works on projects, so a temporary project carries the unparsed amounts.
+        temporary_project, body = with_money(line, Project(typed=body.typed), [replace(item, body=body)], outcome)
+        body = _with_expense(line, replace(body, typed=temporary_project.typed), outcome)
         outcome.items.append(replace(item, body=body, parent=parent))
         return outcome
 
-    def _project_of(self, line: ListRow) -> str | None:
-        key = key_of(line.text(PROJECT))
-        original_parent = self._copied_from.get(line.at)
+    def _project_of(self, row: ListRow) -> str | None:
+        key = key_of(row.text(PROJECT))
+        original_parent = self._copied_from.get(row.at)
         named = self._named[key]
-        if original_parent in named or (line.uid and not key):
+        if original_parent in named or (row.uid and not key):
             return original_parent
         return next(iter(named)) if key and len(named) == 1 and key not in self._repeated else None
 
 
-def other_lines(lines: Sequence[ListRow]) -> Iterator[ListRow]:
+def other_lines(rows: Sequence[ListRow]) -> Iterator[ListRow]:
     """Yield all rows except activity rows. A new project's amounts may come from its activity rows."""
-    detailed = {key_of(line.text(PROJECT)) for line in lines if line.kind is ListKind.ACTIVITIES}
-    for line in lines:
-        if line.kind is ListKind.PROJECTS and not line.uid and key_of(line.text("name")) in detailed:
-            cells = {name: cell for name, cell in line.cells.items() if cell is not None or not name.startswith(MONEY)}
-            yield replace(line, cells=cells)
-        elif line.kind is not ListKind.ACTIVITIES:
-            yield line
+    detailed = {key_of(row.text(PROJECT)) for row in rows if row.kind is ListKind.ACTIVITIES}
+    for row in rows:
+        if row.kind is ListKind.PROJECTS and not row.uid and key_of(row.text("name")) in detailed:
+            cells = {name: cell for name, cell in row.cells.items() if cell is not None or not name.startswith(MONEY)}
+            yield replace(row, cells=cells)
+        elif row.kind is not ListKind.ACTIVITIES:
+            yield row
 
 
 def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterator[Item[Activity]]:
@@ -138,9 +141,9 @@ def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterato
             yield replace(budget, body=replace(budget.body, money=money))
 
 
-def _with_expense(line: ListRow, body: Activity, outcome: RowOutcome) -> Activity:
+def _with_expense(row: ListRow, body: Activity, outcome: RowOutcome) -> Activity:
     before = str(outcome.before.get(EXPENSE) or "")
-    text = line.text(EXPENSE) or before
+    text = row.text(EXPENSE) or before
     kinds = {amount.expense for amount in body.money if amount.stage is Stage.ASKED}
     differs = comparable_text(text) != comparable_text(before)
     if len(kinds) > 1:

@@ -1,6 +1,7 @@
-"""Previews and imports a list or a document into a plan.
+"""Previews and imports a list (a spreadsheet of projects or indicators) or a Word document into a plan.
 
-An import is one unit of work. The plan's writers and offices with an assigned part may import.
+An import is one unit of work. The plan's writers may import, and so may an office within its share, which is the part
+assigned to it. Manual edits in the plan are kept, except in the rows named in `overriding`.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ def frame_for_list(read: UnitOfWork, plan_key: str) -> Frame:
 def preview_list_import(
     read: UnitOfWork,
     plan_key: str,
-    listed: ParsedList,
+    parsed_list: ParsedList,
     *,
     actor: Actor | None = None,
     overriding: Collection[RowLocation] = (),
@@ -46,15 +47,15 @@ def preview_list_import(
     """
     document, share = writable_share(read, plan_key, actor=actor)
     content = content_of(read.session, document)
-    surroundings = Surroundings.of(read.session, document.unit)
+    matcher = Surroundings.of(read.session, document.unit)
     edits = ManualEdits(read.session, document.id, content)
-    return propose(content, listed, surroundings, share=share, edits=edits, overriding=overriding)
+    return propose(content, parsed_list, matcher, share=share, edits=edits, overriding=overriding)
 
 
 def apply_list_import(
     uow: UnitOfWork,
     plan_key: str,
-    listed: ParsedList,
+    parsed_list: ParsedList,
     *,
     without: Collection[RowLocation] = (),
     overriding: Collection[RowLocation] = (),
@@ -67,16 +68,16 @@ def apply_list_import(
         ContentTooLarge: The plan would have too many objects.
         QuestionsOpen: The reader has a question about the file.
     """
-    require_answered(listed.interpretation)
+    require_answered(parsed_list.interpretation)
     with writing_parts(uow, plan_key) as copy:
         before = copy.content()
-        surroundings = Surroundings.of(uow.session, copy.frame.unit)
+        matcher = Surroundings.of(uow.session, copy.frame.unit)
         edits = ManualEdits(uow.session, copy.document.id, before)
         proposal = propose(
-            before, listed, surroundings, without=without, share=copy.share, edits=edits, overriding=overriding
+            before, parsed_list, matcher, without=without, share=copy.share, edits=edits, overriding=overriding
         )
         # changes in an exported workbook count as manual edits
-        copy.by_list = not any(line.uid for line in listed.lines)
+        copy.by_list = not any(line.uid for line in parsed_list.lines)
         for item in proposal.items:
             if item.uid not in before.items:
                 copy.add(item)
@@ -108,6 +109,7 @@ def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextI
         proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
         for chapter in proposal.changes:
             assert chapter.item is not None
+            # A new chapter has revision 0.
             if chapter.item.revision:
                 copy.change(chapter.item.uid, chapter.item.body)
             else:

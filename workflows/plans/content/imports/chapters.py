@@ -1,6 +1,8 @@
 """Maps the headings of an imported document to a plan's chapters, and calculates the changes.
 
-It also finds the numbers that the document's tables and figures get in the plan.
+It also finds the numbers that the document's tables and figures get in the plan. A passage is a paragraph or table of
+the Word file. The file may be a plan book that this application printed, whose bookmarks identify the chapters. A
+chapter with revision 0 is not in the plan yet.
 """
 
 from __future__ import annotations
@@ -50,7 +52,9 @@ class TextImportChoices:
     """The user's choices for importing a document. Its chapters are identified by `ImportedChapter.at`."""
 
     into: str | None = None  # the chapter that receives the whole document
+    # the chapters to skip
     without: Collection[int] = ()
+    # the chapters in which the document replaces manual edits
     overriding: Collection[int] = ()
     targets: Mapping[int, str] = field(default_factory=dict)  # a chapter's uid, or NEW_CHAPTER
 
@@ -61,9 +65,11 @@ class ImportedChapter:
 
     at: int  # the heading's position among the passages, from 1; 0 for the chapter that receives everything
     heading: str
+    # the heading's bookmark in a plan book
     mark: str = ""
     item: Item[Section] | None  # the chapter after the import; None if it is outside the office's share
     passages: list[Passage] = field(default_factory=list)
+    # LEFT means not imported
     state: ImportOutcomeState = ImportOutcomeState.LEFT
     number: str = ""  # in the plan
     before: str | None = None  # for a new chapter, the chapter before which it is inserted
@@ -92,6 +98,7 @@ class TextProposal:
     opening: Sequence[Passage]  # passages before the first heading, which belong to no chapter
     # the chapters that could receive the whole document, with their numbers
     homes: Sequence[tuple[str, Item[Section]]]
+    # the uid of the chosen destination
     into: str | None
 
     @property
@@ -128,16 +135,16 @@ def propose_text(
 ) -> TextProposal:
     """Return the changes that importing a document would make."""
     writable_sections = _sections_within(content, share.parts if share else None)
-    homes = (
+    destinations = (
         []
         if text.is_book
         else [(number, section) for number, section in numbered_chapters(content) if section.uid in writable_sections]
     )
-    into = writable_sections.get(choices.into or "") if homes else None
+    into = writable_sections.get(choices.into or "") if destinations else None
     matcher = _ChapterMatcher(
         content, text, _sections_within(content, [into.uid]) if into else writable_sections, is_office=share is not None
     )
-    matcher.reserve(choices.targets if homes and not into else {})
+    matcher.reserve(choices.targets if destinations and not into else {})
     chapters = list(_split_into_chapters(text, matcher, into))
     placed = [(chapter, chapter.item) for chapter in chapters if chapter.item is not None]
     for chapter, item in placed:
@@ -151,7 +158,7 @@ def propose_text(
     opening = [] if into else list(takewhile(lambda passage: not matcher.may_start_chapter(passage), text.passages))
     if not into and any(map(has_content, text.leading)):
         opening.insert(0, replace(EMPTY_PASSAGE, attached=text.leading))
-    return TextProposal(text, chapters, opening, homes, into.uid if into else None)
+    return TextProposal(text, chapters, opening, destinations, into.uid if into else None)
 
 
 def _sections_within(content: Content, uids: Collection[str] | None) -> dict[str, Item[Section]]:
@@ -316,8 +323,8 @@ def _fill_chapter(
         and bookmark.title != make_chapter_bookmark(item, chapter.heading).title
     ):
         name = clean(title_of(chapter.heading))
-    before = as_printed(item, bookmark) if bookmark and item.revision else None
-    text = _merge_imported_text(chapter, item.body.blocks, before, overrides=chapter.at in choices.overriding)
+    printed_blocks = as_printed(item, bookmark) if bookmark and item.revision else None
+    text = _merge_imported_text(chapter, item.body.blocks, printed_blocks, overrides=chapter.at in choices.overriding)
     try:
         body = validated_body(replace(item.body, name=name, blocks=text.blocks))
     except ContentRefused:
@@ -335,11 +342,11 @@ def _fill_chapter(
 
 
 def _merge_imported_text(
-    chapter: ImportedChapter, present: tuple[Block, ...], before: Sequence[Block] | None, *, overrides: bool
+    chapter: ImportedChapter, present: tuple[Block, ...], printed_blocks: Sequence[Block] | None, *, overrides: bool
 ) -> RewrittenText:
     """Return a chapter's text after the import. A heading without text empties it only in a plan book."""
-    if before is not None:
-        return merge_book_edits(before, present, chapter.passages, overrides=overrides)
+    if printed_blocks is not None:
+        return merge_book_edits(printed_blocks, present, chapter.passages, overrides=overrides)
     new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages, chapter.captions)
     return merge_paragraphs(present, new, overrides=overrides) if new else RewrittenText(present)
 

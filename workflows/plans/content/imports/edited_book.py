@@ -1,7 +1,8 @@
 """Merges a chapter that was edited in the Word plan book with what has changed in the plan since it was printed.
 
 Printing also alters the text, so the merge separates the user's edits from those alterations and applies only the edits
-to the plan's blocks.
+to the plan's blocks (paragraphs, tables and figures). In the merge, `base` is the text that was printed, `yours` the
+edited book and `theirs` the current plan. A live block is generated from data and cannot be edited in Word.
 """
 
 from __future__ import annotations
@@ -67,9 +68,9 @@ def merge_book_edits(
     theirs = non_empty_blocks(present)
     changed_in_plan = {key: block for key, block in theirs.items() if base.get(key) != block}
     yours = _with_unprinted(base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages)
-    typed = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
+    plan_edits = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
     if overrides:
-        return with_blocks(present, tuple(yours.values()), typed)
+        return with_blocks(present, tuple(yours.values()), plan_edits)
     merged = merge(base, yours, theirs)
     blocks = merged.kept
     book_version_keys = dict[str, list[str]]()
@@ -86,7 +87,7 @@ def merge_book_edits(
             book_version_keys[clash.key] = [key]
     book_order = dict.fromkeys(block_key for key in yours for block_key in (key, *book_version_keys.get(key, ())))
     order = merged_order(list(base), list(book_order), list(theirs))
-    return with_blocks(present, tuple(blocks[key] for key in order if key in blocks), typed)
+    return with_blocks(present, tuple(blocks[key] for key in order if key in blocks), plan_edits)
 
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
@@ -107,17 +108,18 @@ def _with_text_rows(passages: Sequence[Passage], before: Sequence[Block]) -> lis
 
     Earlier releases split a wide table, so its parts are joined again.
     """
-    known_forms = set(map(printed_form, before))
+    known_keys = set(map(printed_form, before))
     converted = list[Passage]()
     tables = {printed_form(Block(kind=block.kind, table=block.table)) for block in before if block.table}
-    starts = {f"{form}|" for form in known_forms if isinstance(form, str)}
+    starts = {f"{form}|" for form in known_keys if isinstance(form, str)}
     for passage in passages:
         previous_cells = converted[-1].cells if converted and not converted[-1].form.table else ()
         if not (starts and passage.cells) or printed_form(passage.form) in tables:
             converted.append(passage)
+        # The same first column as in the previous table means that this is the next part of a split table.
         elif [row[0] for row in passage.cells] == [row[0] for row in previous_cells] and row_form(
             passage.lines[0]
-        ) not in known_forms:
+        ) not in known_keys:
             cells = [[*left, *right[1:]] for left, right in zip(previous_cells, passage.cells, strict=True)]
             converted[-1] = replace(passage, cells=cells, lines=list(map(line_of, cells)), form=Block())
         else:
@@ -208,6 +210,7 @@ def _group_missing_blocks(base: Mapping[str, Block], used: Collection[str]) -> d
 
 
 def _family(block: Block) -> BlockKind:
+    """Return a block's kind, counting all kinds of text as paragraphs."""
     return BlockKind.PARAGRAPH if block.kind in TEXT_KINDS else block.kind
 
 
@@ -296,19 +299,20 @@ def _cell_form(cell: Cell) -> Hashable:
 
 
 def _edited_table(old: Table, new: Table) -> Table:
-    old_forms = _forms(old)
-    new_forms = _forms(new)
-    columns = _match_indexes(list(zip(*old_forms, strict=True)), list(zip(*new_forms, strict=True)))
+    """Return the edited table with the IDs, column widths and unchanged cells of the old one."""
+    old_keys = _forms(old)
+    new_keys = _forms(new)
+    columns = _match_indexes(list(zip(*old_keys, strict=True)), list(zip(*new_keys, strict=True)))
     rows = _match_indexes(
-        [tuple(row[index] for index in columns.values()) for row in old_forms],
-        [tuple(row[index] for index in columns) for row in new_forms],
+        [tuple(row[index] for index in columns.values()) for row in old_keys],
+        [tuple(row[index] for index in columns) for row in new_keys],
     )
     old_cells = {(placement.row, placement.column): placement.cell for placement in iter_placed_cells(old)}
     cells = {}
     for placement in iter_placed_cells(new):
         row = rows.get(placement.row, -1)
         column = columns.get(placement.column, -1)
-        is_same = (row, column) in old_cells and old_forms[row][column] == new_forms[placement.row][placement.column]
+        is_same = (row, column) in old_cells and old_keys[row][column] == new_keys[placement.row][placement.column]
         cells[placement.row, placement.column] = (
             replace(placement.cell, blocks=old_cells[row, column].blocks) if is_same else placement.cell
         )

@@ -1,4 +1,7 @@
-"""Finds the cells that people edited after a list import, so that the next import keeps their edits."""
+"""Finds the cells that people edited after a list import, so that the next import keeps their edits.
+
+A list is a spreadsheet of projects or indicators. A cell is named after its column, such as `name` or `money.2028`.
+"""
 
 from __future__ import annotations
 
@@ -45,15 +48,18 @@ class ManualEdits:
         """Return the cells of a project or indicator that were last edited by hand, with each editor's name."""
         return {cell: entry.by for cell, entry in self._last_writes(uid).items() if not entry.by_list}
 
-    def shifted_years(self, line: ListRow, outcome: RowOutcome) -> list[str]:
-        """Return the years that a line lacks and whose money may count twice if the whole line is imported."""
+    def shifted_years(self, row: ListRow, outcome: RowOutcome) -> list[str]:
+        """Return the years that a row lacks and whose money may count twice if the whole row is imported.
+
+        That happens if the row restores an amount that has since been moved to one of those years.
+        """
         old_amounts = {
             name: amount
             for name, amount in outcome.before.items()
             if name.startswith(f"{MONEY}.") and isinstance(amount, int)
         }
-        absent = [name for name, amount in old_amounts.items() if amount and name not in line.cells]
-        changed = ((name, line.cells.get(name)) for name in outcome.changed if name.startswith(f"{MONEY}."))
+        absent = [name for name, amount in old_amounts.items() if amount and name not in row.cells]
+        changed = ((name, row.cells.get(name)) for name in outcome.changed if name.startswith(f"{MONEY}."))
         raised = [name for name, new in changed if isinstance(new, int) and new > old_amounts.get(name, 0)]
         last_writes = self._last_writes(outcome.uid) if absent and raised else {}
         restores = any(
@@ -113,24 +119,24 @@ class ManualEdits:
 
 
 def keep_manual_edits(
-    line: ListRow, outcome: RowOutcome, edited: Mapping[str, str], recalculate: Callable[[ListRow], RowOutcome]
+    row: ListRow, outcome: RowOutcome, edited: Mapping[str, str], recalculate: Callable[[ListRow], RowOutcome]
 ) -> RowOutcome:
     """Return a row's outcome without the manually edited cells, flagging each one that differs."""
     protected = outcome.changed & edited.keys()
     if not protected:
         return outcome
     dropped = set(protected)
-    years = line.of_years(MONEY).values()
-    is_sum = line.cells.get(TOTAL) == sum(amount for amount in years if isinstance(amount, int))
+    years = row.of_years(MONEY).values()
+    is_sum = row.cells.get(TOTAL) == sum(amount for amount in years if isinstance(amount, int))
     if (is_sum or TOTAL in edited) and any(name.startswith(f"{MONEY}.") for name in protected):
         dropped.add(TOTAL)
-    cells = {name: value for name, value in line.cells.items() if name not in dropped}
-    new_outcome = recalculate(replace(line, cells=cells, area=None if "place" in protected else line.area))
+    cells = {name: value for name, value in row.cells.items() if name not in dropped}
+    new_outcome = recalculate(replace(row, cells=cells, area=None if "place" in protected else row.area))
     protected |= dropped & edited.keys()
     differing = (
         name
-        for name in protected & line.cells.keys()
-        if comparable_text(line.cells[name]) != comparable_text(outcome.before.get(name))
+        for name in protected & row.cells.keys()
+        if comparable_text(row.cells[name]) != comparable_text(outcome.before.get(name))
     )
     new_outcome.doubts |= {name: (Doubt.EDITED, edited[name]) for name in sorted(differing)}
     return new_outcome

@@ -1,4 +1,8 @@
-"""Converts indicators to list rows, matches imported rows to indicators, and calculates the changes."""
+"""Converts indicators to list rows, matches imported rows to indicators, and calculates the changes.
+
+The cell `measure` holds the indicator's name. A guess is an uncertain match of a place name, which is applied only if
+its key is in `confirmed`. A `Doubt` marks a cell that needs review.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +33,7 @@ from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Place, YearValue
 from workflows.plans.content.storage.working_copy import new_uid
 
+# the code of a province, district or subdistrict
 _AREA: Final = re.compile(r"TH-\d\d|\d{4}|\d{6}")
 
 
@@ -57,15 +62,15 @@ class IndicatorLines:
             if parent is None or not isinstance(parent.body, Project | Activity):
                 self._named[key_of(indicator.body.name), self._place_key(indicator.body.place)].append(indicator)
 
-    def matching_projects(self, line: ListRow) -> list[Item[Indicator]]:
+    def matching_projects(self, row: ListRow) -> list[Item[Indicator]]:
         """Return the indicators that have a row's name and area, unless their unit of measure differs."""
-        unit = key_of(line.text("unit"))
-        place, guess = self._place(line)
+        unit = key_of(row.text("unit"))
+        place, guess = self._place(row)
         confirmed_areas = [guess.meant] if guess and guess.key in self._confirmed else []
         named = (
             indicator
             for area in (*confirmed_areas, self._place_key(place))
-            for indicator in self._named[key_of(line.text("measure")), area]
+            for indicator in self._named[key_of(row.text("measure")), area]
         )
         return [
             indicator
@@ -92,9 +97,9 @@ class IndicatorLines:
         outcome.items.append(self._with_issue(line, replace(indicator, body=body), outcome))
         return outcome
 
-    def _with_issue(self, line: ListRow, indicator: Item[Indicator], outcome: RowOutcome) -> Item[Body]:
+    def _with_issue(self, row: ListRow, indicator: Item[Indicator], outcome: RowOutcome) -> Item[Body]:
         """Link an indicator that has no issue yet to the issue that its row names."""
-        name = line.text("issue")
+        name = row.text("issue")
         body = indicator.body
         if not name or indicator.parent or any(link.kind is Kind.ISSUE for link in body.links):
             return indicator
@@ -103,9 +108,9 @@ class IndicatorLines:
         outcome.changed.add("issue")
         return placed_under_issue(replace(indicator, body=replace(body, links=(*body.links, link))))
 
-    def _with_place(self, line: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
-        place, guess = self._place(line)
-        is_same = comparable_text(line.text("place")) == comparable_text(outcome.before.get("place"))
+    def _with_place(self, row: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
+        place, guess = self._place(row)
+        is_same = comparable_text(row.text("place")) == comparable_text(outcome.before.get("place"))
         if is_same and (guess is None or body.place is None or body.place.area):
             return body
         if guess and outcome.accepts(guess, self._confirmed):
@@ -115,16 +120,16 @@ class IndicatorLines:
         outcome.changed.add("place")
         return replace(body, place=place)
 
-    def _place(self, line: ListRow) -> tuple[Place | None, Guess | None]:
+    def _place(self, row: ListRow) -> tuple[Place | None, Guess | None]:
         """Return a row's place as far as it is certain, and a guess at the area if it is not."""
-        text = line.text("place")
+        text = row.text("place")
         if not text or text == self._frame.unit:
             return None, None
         if _AREA.fullmatch(text) and self._surroundings.areas.is_own(text if text.startswith("TH") else text[:2]):
             return Place(area=text), None
-        is_read = line.provisional is not None  # the list reader leaves a place as text only if it is unsure
+        is_from_reader = row.provisional is not None  # the list reader leaves a place as text only if it is unsure
         place, doubt = (
-            (Place(text=text, area=line.area), Code.AREA_GUESSED) if is_read else self._surroundings.place(text)
+            (Place(text=text, area=row.area), Code.AREA_GUESSED) if is_from_reader else self._surroundings.place(text)
         )
         if doubt is Code.AREA_GUESSED and place.area:
             return Place(text=text), Guess("place", text, place.area, place.area)
@@ -146,12 +151,12 @@ class IndicatorLines:
         return None
 
 
-def _with_values(line: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
+def _with_values(row: ListRow, body: Indicator, outcome: RowOutcome) -> Indicator:
     years = {yearly.year: yearly for yearly in body.values}
     typed = body.typed
-    for row in (VALUES, TARGETS):
-        for year, value in line.of_years(row).items():
-            name = f"{row}.{year}"
+    for prefix in (VALUES, TARGETS):
+        for year, value in row.of_years(prefix).items():
+            name = f"{prefix}.{year}"
             old = years.get(year, YearValue(year=year))
             figure = value.normalize() if isinstance(value, Decimal) and is_figure(value) else None
             is_unreadable = figure is None and value is not None
@@ -159,9 +164,9 @@ def _with_values(line: ListRow, body: Indicator, outcome: RowOutcome) -> Indicat
             if is_unreadable:
                 outcome.doubts[name] = (Doubt.UNREADABLE, "")
                 continue
-            new = replace(old, actual=figure) if row == VALUES else replace(old, target=figure)
-            if row == VALUES and line.provisional is not None:
-                new = replace(new, provisional=figure is not None and year in line.provisional)
+            new = replace(old, actual=figure) if prefix == VALUES else replace(old, target=figure)
+            if prefix == VALUES and row.provisional is not None:
+                new = replace(new, provisional=figure is not None and year in row.provisional)
             if new != old:
                 years[year] = new
                 outcome.changed.add(name)

@@ -1,4 +1,8 @@
-"""The types that describe the rows of an imported list, from any source, and each row's outcome."""
+"""The types that describe the rows of an imported list, and each row's outcome.
+
+A list is a spreadsheet of projects or indicators. It is either an office's own file or a workbook that was exported
+from the plan and edited.
+"""
 
 from __future__ import annotations
 
@@ -108,7 +112,8 @@ class ListRow:
     area: str | None = None  # as the list reader found or guessed it
     # the years with provisional values; None if the list does not say
     provisional: Collection[int] | None = None
-    uid: str | None = None  # set in an exported workbook, together with the `stamp` of the exported cells
+    uid: str | None = None  # the object's ID, in an exported workbook
+    # a digest of the cells as they were exported
     stamp: str = ""
     written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
     same_as: str | None = None  # the existing project that the user matched it to; empty if they rejected all
@@ -157,6 +162,7 @@ class RowOutcome:
     """A row's effect on the plan: the resulting objects, parents first, and the changed and doubtful fields."""
 
     uid: str
+    # the plan's current values, by cell
     before: Mapping[str, Value] = field(default_factory=dict)
     items: list[Item[Body]] = field(default_factory=list)
     changed: set[str] = field(default_factory=set)

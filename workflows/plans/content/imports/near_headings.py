@@ -36,12 +36,14 @@ class NearHeadings:
         for row in rows_for("chapters.csv", frame, level=frame.level):
             title = heading_key(row["title"])
             if not any(heading.startswith(title) and not _SERIES_NUMBER.search(heading) for heading in headings):
+                # The column `also` lists alternative wordings.
                 self._wordings[title] = [title, *map(heading_key, filter(None, row["also"].split("|")))]
 
     def titles(self, heading: str) -> list[str]:
         """Return the standard titles that a heading may mean. A heading in a numbered series matches none."""
         if _SERIES_NUMBER.search(heading):
             return []
+        # "Summary of"
         heading = heading.removeprefix("สรุป")
         return [
             title

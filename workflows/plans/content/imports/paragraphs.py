@@ -1,4 +1,8 @@
-"""Imports paragraphs into a chapter, replacing those of an earlier import and keeping manual edits."""
+"""Imports paragraphs into a chapter, replacing those of an earlier import and keeping manual edits.
+
+An imported block's ID begins with the hash of its content, so a block whose content does not match its ID was written
+or edited by hand.
+"""
 
 from __future__ import annotations
 
@@ -54,25 +58,25 @@ def merge_paragraphs(present: Sequence[Block], new: Sequence[Block], *, override
     """Merge a document's paragraphs into a text. Manual edits keep their place unless `overrides` is set."""
     existing = non_empty_blocks(present)
     incoming = by_id(new)
-    typed = {key: block for key, block in existing.items() if not key.startswith(_content_hash(block))}
-    typed_by_wording: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
-    for block in typed.values():
+    manual_edits = {key: block for key, block in existing.items() if not key.startswith(_content_hash(block))}
+    edits_by_wording: defaultdict[Hashable, deque[Block]] = defaultdict(deque)
+    for block in manual_edits.values():
         if block.id not in incoming or _wording(block) == _wording(incoming[block.id]):
-            typed_by_wording[_wording(block)].append(block)
+            edits_by_wording[_wording(block)].append(block)
     imported: dict[str, Block] = {}
     for block in new:
-        twins = typed_by_wording[_wording(block)]
+        twins = edits_by_wording[_wording(block)]
         if twins and (block.id not in existing or block.id == twins[0].id):
-            twin = typed.pop(twins.popleft().id)
+            twin = manual_edits.pop(twins.popleft().id)
             imported[twin.id] = twin
         else:
             imported.setdefault(block.id, block)
-    merged = imported if overrides else imported | typed
+    merged = imported if overrides else imported | manual_edits
     order = merged_order((), [key for key in existing if key in merged], list(imported))
-    return with_blocks(present, tuple(merged[key] for key in order), list(typed.values()))
+    return with_blocks(present, tuple(merged[key] for key in order), list(manual_edits.values()))
 
 
-def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequence[Block]) -> RewrittenText:
+def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], manual_edits: Sequence[Block]) -> RewrittenText:
     """Describe the change from `present` to `blocks`. If nothing else differs, empty paragraphs are kept."""
     old_blocks = non_empty_blocks(present)
     new_blocks = by_id(blocks)
@@ -80,7 +84,7 @@ def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], typed: Sequ
         tuple(present) if blocks == tuple(old_blocks.values()) else blocks,
         added=[block for block in blocks if old_blocks.get(block.id) != block],
         replaced=[block for key, block in old_blocks.items() if new_blocks.get(key) != block],
-        typed=typed,
+        typed=manual_edits,
     )
 
 

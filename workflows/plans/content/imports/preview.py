@@ -1,6 +1,10 @@
 """Calculates how a list would change a plan, row by row and cell by cell, without writing anything.
 
-The rows of an office's list may affect only that office's own share of the plan.
+A list is a spreadsheet of projects, activities or indicators. A row of an exported workbook is matched by its ID, and
+its stamp is a digest of the exported cells. Other rows are matched by name. A `Doubt` marks a cell that needs review,
+and the state `LEFT` means not imported.
+
+The rows of an office's list may affect only its share, which is the part of the plan assigned to it.
 """
 
 from __future__ import annotations
@@ -65,6 +69,7 @@ class ProposedCell:
     old: Value
     new: Value
     doubt: Doubt | None = None
+    # for example, the guessed name or the editor's name
     taken_for: str = ""
 
 
@@ -96,26 +101,27 @@ class ListImportProposal:
     meant: Collection[str]  # the objects that the rows refer to, whether imported or not
     missing_kinds: Sequence[Kind]  # the kinds of object that rows name and the plan has none of
     removed: Sequence[str] = ()  # the objects to remove, each with its parts
+    # the keys of the guessed matches that the user confirmed
     confirmed: Collection[str] = ()
 
     def guesses(self) -> list[tuple[Guess, list[ProposedLine]]]:
         """Return each guess once with its rows, the most frequent guess first."""
         rows_by_guess: dict[str, tuple[Guess, list[ProposedLine]]] = {}
-        for line in self.lines:
-            for key, guess in {row_guess.key: row_guess for row_guess in line.guesses}.items():
-                rows_by_guess.setdefault(key, (guess, []))[1].append(line)
+        for row in self.lines:
+            for key, guess in {row_guess.key: row_guess for row_guess in row.guesses}.items():
+                rows_by_guess.setdefault(key, (guess, []))[1].append(row)
         return sorted(rows_by_guess.values(), key=lambda pair: -len(pair[1]))
 
     @property
     def is_whole(self) -> bool:
         """Whether every cell is imported."""
-        return not any(cell.state is ImportOutcomeState.LEFT for line in self.lines for cell in line.cells)
+        return not any(cell.state is ImportOutcomeState.LEFT for row in self.lines for cell in row.cells)
 
 
 class _RowMatcher(Protocol):
     """Matches rows of one kind to objects (`matching_projects`) and calculates their changes (`outcome`)."""
 
-    def matching_projects(self, line: ListRow) -> Sequence[Item[Any]]: ...
+    def matching_projects(self, row: ListRow) -> Sequence[Item[Any]]: ...
 
     def outcome(self, line: ListRow, existing: Item[Any] | None) -> RowOutcome: ...
 
@@ -144,28 +150,31 @@ def propose(
         edits=edits,
         overriding=overriding,
     )
-    if all(line.kind is not ListKind.ACTIVITIES for line in listed.lines):
+    if all(row.kind is not ListKind.ACTIVITIES for row in listed.lines):
         return propose_other_rows(content, listed)
     # Activities come first, so that project rows are compared with the new sums. Those of new projects come last.
     propose_activities = partial(
         _propose_activities, listed=listed, around=around, without=without, overriding=overriding
     )
-    first = propose_activities(content, None)
-    main = propose_other_rows(first.after, replace(listed, lines=list(other_lines(listed.lines))))
+    first_pass = propose_activities(content, None)
+    main_pass = propose_other_rows(first_pass.after, replace(listed, lines=list(other_lines(listed.lines))))
+    # A new project's row puts its whole budget into one activity. The listed activities are deducted from it.
     budgets = {
-        activity.uid: activity for activity in main.after.every(Activity) if activity.parent not in content.items
+        activity.uid: activity for activity in main_pass.after.every(Activity) if activity.parent not in content.items
     }
-    last = propose_activities(_content_after(main.after, (), budgets), {line.at for line in first.lines})
-    remaining_budgets = list(remainders(budgets.values(), last.after))
-    items = {item.uid: item for step in (first, main, last) for item in step.items if item.uid not in budgets}
-    lines = {line.at: line for line in (*first.lines, *last.lines)}
-    lines |= {line.at: _explain_activity_conflicts(line, content) for line in main.lines}
+    last_pass = propose_activities(_content_after(main_pass.after, (), budgets), {row.at for row in first_pass.lines})
+    remaining_budgets = list(remainders(budgets.values(), last_pass.after))
+    items = {
+        item.uid: item for step in (first_pass, main_pass, last_pass) for item in step.items if item.uid not in budgets
+    }
+    lines = {row.at: row for row in (*first_pass.lines, *last_pass.lines)}
+    lines |= {row.at: _explain_activity_conflicts(row, content) for row in main_pass.lines}
     return replace(
-        main,
-        lines=[lines[line.at] for line in listed.lines if line.at in lines],
+        main_pass,
+        lines=[lines[row.at] for row in listed.lines if row.at in lines],
         items=[*items.values(), *remaining_budgets],
-        after=_content_after(last.after, remaining_budgets, ()),
-        removed=[*first.removed, *main.removed, *last.removed],
+        after=_content_after(last_pass.after, remaining_budgets, ()),
+        removed=[*first_pass.removed, *main_pass.removed, *last_pass.removed],
     )
 
 
@@ -179,41 +188,43 @@ def _propose_activities(
     overriding: Collection[RowLocation],
 ) -> ListImportProposal:
     """Propose the activity rows of existing projects or, once some are `done`, all the others."""
-    owners = _rows_by_uid(content, listed.lines)
+    rows_by_uid = _rows_by_uid(content, listed.lines)
     claimed = set[str]()
-    matcher = ActivityLines(content, ProjectLines(content, around, listed.confirmed), listed.lines, [*owners.values()])
+    matcher = ActivityLines(
+        content, ProjectLines(content, around, listed.confirmed), listed.lines, [*rows_by_uid.values()]
+    )
     lines = []
     items = list[Item[Body]]()
     removed = []
-    for source_line in (row for row in listed.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
-        is_for_other_pass = matcher.is_of_new_project(source_line) if done is None else source_line.at in done
+    for source_row in (row for row in listed.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
+        is_for_other_pass = matcher.is_of_new_project(source_row) if done is None else source_row.at in done
         if is_for_other_pass:
             continue
-        if source_line.uid and owners[source_line.uid] is source_line:
-            line, outcome = _outcome_by_uid(source_line, matcher, content, overrides=source_line.at in overriding)
+        if source_row.uid and rows_by_uid[source_row.uid] is source_row:
+            row, outcome = _outcome_by_uid(source_row, matcher, content, overrides=source_row.at in overriding)
         else:
-            line = replace(source_line, uid=None)
-            outcome = _outcome_by_name(line, matcher, claimed, owners)
+            row = replace(source_row, uid=None)
+            outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
         claimed.add(outcome.uid)
         items += [item for item in outcome.items if item != content.items.get(item.uid)]
         if outcome.removes:
             removed.append(outcome.uid)
-        lines.append(_build_proposed_line(line, outcome, (), is_new=outcome.uid not in content.items))
+        lines.append(_build_proposed_line(row, outcome, (), is_new=outcome.uid not in content.items))
     after = _content_after(content, items, removed)
     return ListImportProposal(
         lines=lines, findings=(), items=items, after=after, meant=(), missing_kinds=(), removed=removed
     )
 
 
-def _explain_activity_conflicts(line: ProposedLine, before: Content) -> ProposedLine:
+def _explain_activity_conflicts(row: ProposedLine, before: Content) -> ProposedLine:
     """Name the activity sheet as the cause where it, and not a colleague, has changed a conflicting cell."""
-    if line.kind is not ListKind.PROJECTS or line.state is not ImportOutcomeState.CONFLICT:
-        return line
-    project: Item[Any] = before.items[line.uid or ""]
+    if row.kind is not ListKind.PROJECTS or row.state is not ImportOutcomeState.CONFLICT:
+        return row
+    project: Item[Any] = before.items[row.uid or ""]
     old = project_cells(before, project)
-    sheet_conflicts = [cell for cell in line.cells if cell.doubt is Doubt.CONFLICT and cell.old != old.get(cell.field)]
-    cells = [replace(cell, doubt=Doubt.OTHER_SHEET) if cell in sheet_conflicts else cell for cell in line.cells]
-    return replace(line, cells=cells, state=ImportOutcomeState.LEFT) if sheet_conflicts else line
+    sheet_conflicts = [cell for cell in row.cells if cell.doubt is Doubt.CONFLICT and cell.old != old.get(cell.field)]
+    cells = [replace(cell, doubt=Doubt.OTHER_SHEET) if cell in sheet_conflicts else cell for cell in row.cells]
+    return replace(row, cells=cells, state=ImportOutcomeState.LEFT) if sheet_conflicts else row
 
 
 def _content_after(content: Content, items: Iterable[Item[Body]], removed: Iterable[str]) -> Content:
@@ -224,7 +235,7 @@ def _content_after(content: Content, items: Iterable[Item[Body]], removed: Itera
 
 def _propose_projects_and_indicators(
     content: Content,
-    listed: ParsedList,
+    parsed_list: ParsedList,
     *,
     around: Surroundings,
     without: Collection[RowLocation],
@@ -232,8 +243,8 @@ def _propose_projects_and_indicators(
     edits: ManualEdits | None,
     overriding: Collection[RowLocation],
 ) -> ListImportProposal:
-    projects = ProjectLines(content, around, listed.confirmed)
-    former: dict[ListKind, _RowMatcher] = (
+    projects = ProjectLines(content, around, parsed_list.confirmed)
+    former_name_matchers: dict[ListKind, _RowMatcher] = (
         {
             ListKind.PROJECTS: ProjectLines(edits.former, around),
             ListKind.INDICATORS: IndicatorLines(edits.former, around),
@@ -243,83 +254,81 @@ def _propose_projects_and_indicators(
     )
     matchers: dict[ListKind, _RowMatcher] = {
         ListKind.PROJECTS: projects,
-        ListKind.INDICATORS: IndicatorLines(content, around, listed.confirmed),
+        ListKind.INDICATORS: IndicatorLines(content, around, parsed_list.confirmed),
     }
     findings_by_row: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
-    for finding in listed.findings:
+    for finding in parsed_list.findings:
         findings_by_row[finding.at].append(finding)
-    owners = _rows_by_uid(content, listed.lines)
+    rows_by_uid = _rows_by_uid(content, parsed_list.lines)
     claimed: set[str] = set()
     referenced_uids: set[str] = set()
     lines: list[ProposedLine] = []
     items: dict[str, Item[Body]] = {}
     outcomes: list[tuple[ListRow, RowOutcome]] = []
 
-    def restrict_outcome(line: ListRow, outcome: RowOutcome) -> RowOutcome:
+    def restrict_outcome(row: ListRow, outcome: RowOutcome) -> RowOutcome:
         referenced_uids.add(outcome.uid)
-        if edits and not line.uid and outcome.changed and outcome.uid in content.items:
-            shifted = edits.shifted_years(line, outcome)
-            if line.at not in overriding:
-                recalculate = partial(matchers[line.kind].outcome, existing=content.items[outcome.uid])
-                outcome = keep_manual_edits(line, outcome, edits.of(outcome.uid), recalculate)
+        if edits and not row.uid and outcome.changed and outcome.uid in content.items:
+            shifted = edits.shifted_years(row, outcome)
+            if row.at not in overriding:
+                recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
+                outcome = keep_manual_edits(row, outcome, edits.of(outcome.uid), recalculate)
             outcome.doubts |= dict.fromkeys(shifted, (Doubt.OTHER_YEAR, ""))
-        return restrict_to_share(outcome, share, content, name=NAME_CELLS[line.kind]) if share else outcome
+        return restrict_to_share(outcome, share, content, name=NAME_CELLS[row.kind]) if share else outcome
 
-    for source_line in listed.lines:
-        line = source_line if owners.get(source_line.uid) is source_line else replace(source_line, uid=None)
-        line = projects.reclassify_programme(line)
-        matcher = matchers[line.kind]
-        if line.uid:
-            line, outcome = _outcome_by_uid(line, matcher, content, overrides=line.at in overriding)
+    for source_row in parsed_list.lines:
+        row = source_row if rows_by_uid.get(source_row.uid) is source_row else replace(source_row, uid=None)
+        row = projects.reclassify_programme(row)
+        matcher = matchers[row.kind]
+        if row.uid:
+            row, outcome = _outcome_by_uid(row, matcher, content, overrides=row.at in overriding)
         else:
-            outcome = _outcome_by_name(line, matcher, claimed, owners)
-        if edits and not line.uid and _adds_object(outcome, content):
+            outcome = _outcome_by_name(row, matcher, claimed, rows_by_uid)
+        if edits and not row.uid and _adds_object(outcome, content):
             former_uids = [
                 item.uid
-                for item in former[line.kind].matching_projects(line)
-                if item.uid not in claimed and item.uid not in owners
+                for item in former_name_matchers[row.kind].matching_projects(row)
+                if item.uid not in claimed and item.uid not in rows_by_uid
             ]
             outcome = (
-                _outcome_by_former_name(line, former_uids, matcher, content, edits, overrides=line.at in overriding)
+                _outcome_by_former_name(row, former_uids, matcher, content, edits, overrides=row.at in overriding)
                 or outcome
             )
-        outcome = restrict_outcome(line, outcome)
+        outcome = restrict_outcome(row, outcome)
         claimed.add(outcome.uid)
-        outcomes.append((line, outcome))
+        outcomes.append((row, outcome))
     # After every row has claimed its object, offer the unclaimed projects as matches for new rows.
-    for line, first_outcome in outcomes:
-        is_new = line.kind is ListKind.PROJECTS and _adds_object(first_outcome, content)
+    for row, first_outcome in outcomes:
+        is_new = row.kind is ListKind.PROJECTS and _adds_object(first_outcome, content)
         candidates = (
-            [item for item in projects.namesakes(line) if item.uid not in claimed][:_MAX_CANDIDATES] if is_new else []
+            [item for item in projects.namesakes(row) if item.uid not in claimed][:_MAX_CANDIDATES] if is_new else []
         )
-        renamed = list(islice(projects.renamed(line, claimed), _MAX_RENAME_SUGGESTIONS)) if is_new else []
+        renamed = list(islice(projects.renamed(row, claimed), _MAX_RENAME_SUGGESTIONS)) if is_new else []
         candidates = [*renamed, *(item for item in candidates if item not in renamed)]
-        outcome, same_as = _resolve_namesakes(candidates, line, first_outcome, projects, is_renamed=bool(renamed))
-        outcome = restrict_outcome(line, outcome) if same_as else outcome
+        outcome, same_as = _resolve_namesakes(candidates, row, first_outcome, projects, is_renamed=bool(renamed))
+        outcome = restrict_outcome(row, outcome) if same_as else outcome
         claimed.add(outcome.uid)
-        if line.at in without:
+        if row.at in without:
             continue
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
-        proposed = _build_proposed_line(
-            line, outcome, findings_by_row[line.at], is_new=outcome.uid not in content.items
-        )
+        proposed = _build_proposed_line(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(
             replace(proposed, namesakes=candidates, is_renamed=bool(renamed), same_as=same_as)
             if candidates
             else proposed
         )
-    removed = [outcome.uid for line, outcome in outcomes if outcome.removes and line.at not in without]
+    removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without]
     after = _content_after(content, items.values(), removed)
-    lacking = [kind for kind in projects.lacking if any(line.text(kind) for line, _outcome in outcomes)]
+    lacking = [kind for kind in projects.lacking if any(row.text(kind) for row, _outcome in outcomes)]
     return ListImportProposal(
         lines=lines,
-        findings=listed.findings,
+        findings=parsed_list.findings,
         items=list(items.values()),
         after=after,
         meant=referenced_uids,
         missing_kinds=lacking,
         removed=removed,
-        confirmed=listed.confirmed,
+        confirmed=parsed_list.confirmed,
     )
 
 
@@ -331,34 +340,36 @@ def field_of(finding: ReaderFinding, kind: ListKind) -> str:
 def _rows_by_uid(content: Content, lines: Sequence[ListRow]) -> dict[str | None, ListRow]:
     """Return the row that owns each ID. Of copied rows, it is the one that kept the name; the others are new."""
 
-    def is_renamed(line: ListRow) -> bool:
-        known = content.items.get(line.uid or "")
-        return known is None or comparable_text(known.body.name) != comparable_text(line.text(NAME_CELLS[line.kind]))
+    def is_renamed(row: ListRow) -> bool:
+        existing = content.items.get(row.uid or "")
+        return existing is None or comparable_text(existing.body.name) != comparable_text(
+            row.text(NAME_CELLS[row.kind])
+        )
 
-    owners: dict[str | None, ListRow] = {}
-    for line in sorted(lines, key=is_renamed):
-        owners.setdefault(line.uid, line)
-    return owners
+    rows_by_uid: dict[str | None, ListRow] = {}
+    for row in sorted(lines, key=is_renamed):
+        rows_by_uid.setdefault(row.uid, row)
+    return rows_by_uid
 
 
 def _outcome_by_name(
-    line: ListRow, matcher: _RowMatcher, claimed: set[str], owned_uids: Collection[str | None]
+    row: ListRow, matcher: _RowMatcher, claimed: set[str], owned_uids: Collection[str | None]
 ) -> RowOutcome:
     """Match a row by name to the unclaimed object that it changes least, and return the outcome."""
-    name = NAME_CELLS[line.kind]
-    if not line.text(name):
+    name = NAME_CELLS[row.kind]
+    if not row.text(name):
         return RowOutcome("", doubts={name: (Doubt.NAMELESS, "")})
-    if line.text(REMOVE):
+    if row.text(REMOVE):
         return RowOutcome("", doubts={REMOVE: (Doubt.NO_REMOVAL, "")})
     candidates = [
-        item for item in matcher.matching_projects(line) if item.uid not in claimed and item.uid not in owned_uids
+        item for item in matcher.matching_projects(row) if item.uid not in claimed and item.uid not in owned_uids
     ]
     outcomes = []
-    for known in candidates[:_MAX_CANDIDATES]:
-        outcomes.append(matcher.outcome(line, known))
+    for existing in candidates[:_MAX_CANDIDATES]:
+        outcomes.append(matcher.outcome(row, existing))
         if not outcomes[-1].changed:
             break
-    return min(outcomes, key=lambda outcome: len(outcome.changed)) if outcomes else matcher.outcome(line, None)
+    return min(outcomes, key=lambda outcome: len(outcome.changed)) if outcomes else matcher.outcome(row, None)
 
 
 def _adds_object(outcome: RowOutcome, content: Content) -> bool:
@@ -366,33 +377,33 @@ def _adds_object(outcome: RowOutcome, content: Content) -> bool:
 
 
 def _outcome_by_former_name(
-    line: ListRow, uids: Sequence[str], matcher: _RowMatcher, content: Content, edits: ManualEdits, *, overrides: bool
+    row: ListRow, uids: Sequence[str], matcher: _RowMatcher, content: Content, edits: ManualEdits, *, overrides: bool
 ) -> RowOutcome | None:
     """Return the outcome for a row whose object was renamed or removed, or None to add it as new.
 
     A renamed object is not added again. A removed object is added again only if `overrides` is set.
     """
     if renamed := next((content.items[uid] for uid in uids if uid in content.items), None):
-        return matcher.outcome(line, renamed)
+        return matcher.outcome(row, renamed)
     remover = next((name for uid in uids if (name := edits.remover(uid)) is not None), None)
     return (
         None
         if remover is None or overrides
-        else RowOutcome("", doubts={NAME_CELLS[line.kind]: (Doubt.REMOVED, remover)})
+        else RowOutcome("", doubts={NAME_CELLS[row.kind]: (Doubt.REMOVED, remover)})
     )
 
 
 def _resolve_namesakes(
-    namesakes: Sequence[Item[Project]], line: ListRow, as_new: RowOutcome, projects: ProjectLines, *, is_renamed: bool
+    namesakes: Sequence[Item[Project]], row: ListRow, as_new: RowOutcome, projects: ProjectLines, *, is_renamed: bool
 ) -> tuple[RowOutcome, str | None]:
     """Return the outcome of a row that seems new, and the namesake that the user matched it to.
 
     A row with namesakes is doubtful until the user has decided.
     """
-    match = next((project for project in namesakes if project.uid == line.same_as), None)
+    match = next((project for project in namesakes if project.uid == row.same_as), None)
     if match is not None:
-        return projects.outcome(line, match), match.uid
-    if namesakes and line.same_as != "":
+        return projects.outcome(row, match), match.uid
+    if namesakes and row.same_as != "":
         first = namesakes[0].body
         elsewhere = " ".join(map(place_name, first.places))
         as_new.doubts["name"] = (Doubt.RENAMED, first.name) if is_renamed else (Doubt.NAMESAKE, elsewhere)
@@ -401,61 +412,63 @@ def _resolve_namesakes(
 
 
 def _outcome_by_uid(
-    line: ListRow, matcher: _RowMatcher, content: Content, *, overrides: bool
+    row: ListRow, matcher: _RowMatcher, content: Content, *, overrides: bool
 ) -> tuple[ListRow, RowOutcome]:
     """Match an exported row by its ID, and apply only the cells that were changed in the file.
 
     If the plan has changed one of those cells too, the row is skipped and both values are reported.
     """
-    known: Item[Any] | None = content.items.get(line.uid or "")
-    if known is None and line.is_struck:
-        return line, RowOutcome("")
-    if known is None or known.body.kind is not _KINDS[line.kind]:
-        return line, RowOutcome("", doubts={NAME_CELLS[line.kind]: (Doubt.GONE, "")})
+    existing: Item[Any] | None = content.items.get(row.uid or "")
+    if existing is None and row.is_struck:
+        return row, RowOutcome("")
+    if existing is None or existing.body.kind is not _KINDS[row.kind]:
+        return row, RowOutcome("", doubts={NAME_CELLS[row.kind]: (Doubt.GONE, "")})
     unchanged_texts = (
         entry
-        for entry in known.body.typed
-        if comparable_text(entry.text) == comparable_text(line.written.get(entry.field))
+        for entry in existing.body.typed
+        if comparable_text(entry.text) == comparable_text(row.written.get(entry.field))
     )
     # do not parse them again
-    line = replace(line, cells={**line.cells, **{entry.field: entry.text for entry in unchanged_texts}})
-    cells_of = project_cells if line.kind is ListKind.PROJECTS else activity_cells
-    present = indicator_cells(known) if line.kind is ListKind.INDICATORS else cells_of(content, known)
-    if is_as_stamped(line.cells, line.stamp):
-        return line, RowOutcome(known.uid, present)
-    if line.text(REMOVE):
-        is_seen = overrides or is_as_stamped(present, line.stamp)
+    row = replace(row, cells={**row.cells, **{entry.field: entry.text for entry in unchanged_texts}})
+    cells_of = project_cells if row.kind is ListKind.PROJECTS else activity_cells
+    current_cells = indicator_cells(existing) if row.kind is ListKind.INDICATORS else cells_of(content, existing)
+    if is_as_stamped(row.cells, row.stamp):
+        return row, RowOutcome(existing.uid, current_cells)
+    if row.text(REMOVE):
+        may_remove = overrides or is_as_stamped(current_cells, row.stamp)
         doubt: Doubt | None = None
-        if not line.is_struck:
+        if not row.is_struck:
             doubt = Doubt.NO_REMOVAL
-        elif not is_seen:
+        elif not may_remove:
             doubt = Doubt.CONFLICT
-        return line, RowOutcome(known.uid, present, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt)
-    years = conflicting_years(line, present)
-    line = replace(line, cells={**refresh_unedited_cells(line, present).cells, **years})
-    outcome = matcher.outcome(line, known)
-    changed_in_both = outcome.changed & (changed_since(present, line.stamp, line.cells) | years.keys())
+        return row, RowOutcome(
+            existing.uid, current_cells, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt
+        )
+    years = conflicting_years(row, current_cells)
+    row = replace(row, cells={**refresh_unedited_cells(row, current_cells).cells, **years})
+    outcome = matcher.outcome(row, existing)
+    changed_in_both = outcome.changed & (changed_since(current_cells, row.stamp, row.cells) | years.keys())
     differing = [
-        name for name in changed_in_both if comparable_text(line.cells[name]) != comparable_text(present.get(name))
+        name for name in changed_in_both if comparable_text(row.cells[name]) != comparable_text(current_cells.get(name))
     ]
-    if line.cells.get(TOTAL) is None and TOTAL in differing:
+    if row.cells.get(TOTAL) is None and TOTAL in differing:
         differing.remove(TOTAL)
     if overrides or not differing:
-        return line, outcome
-    return line, RowOutcome(known.uid, outcome.before, doubts=dict.fromkeys(sorted(differing), (Doubt.CONFLICT, "")))
+        return row, outcome
+    return row, RowOutcome(existing.uid, outcome.before, doubts=dict.fromkeys(sorted(differing), (Doubt.CONFLICT, "")))
 
 
 def _build_proposed_line(
-    line: ListRow, outcome: RowOutcome, findings: Sequence[ReaderFinding], *, is_new: bool
+    row: ListRow, outcome: RowOutcome, findings: Sequence[ReaderFinding], *, is_new: bool
 ) -> ProposedLine:
-    name = NAME_CELLS[line.kind]
-    flagged_fields = {field_of(finding, line.kind) for finding in findings if finding.code is not Code.JOINED}
+    name = NAME_CELLS[row.kind]
+    flagged_fields = {field_of(finding, row.kind) for finding in findings if finding.code is not Code.JOINED}
     is_skipped = not outcome.items and bool(outcome.doubts)
     cells = []
-    for field in dict.fromkeys((*line.cells, *outcome.doubts)):
+    for field in dict.fromkeys((*row.cells, *outcome.doubts)):
         old = outcome.before.get(field)
-        new = line.cells.get(field)
-        doubt, taken_for = outcome.doubts.get(field, (None, ""))
+        new = row.cells.get(field)
+        doubt, doubt_detail = outcome.doubts.get(field, (None, ""))
         if doubt in SKIPPING_DOUBTS or (is_skipped and is_new):
             state = ImportOutcomeState.LEFT
         elif doubt is not None or field in flagged_fields:
@@ -465,16 +478,16 @@ def _build_proposed_line(
         else:
             state = ImportOutcomeState.UNCHANGED
         if comparable_text(old) or comparable_text(new) or doubt or field in flagged_fields:
-            cells.append(ProposedCell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=taken_for))
+            cells.append(ProposedCell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=doubt_detail))
     return ProposedLine(
-        kind=line.kind,
-        at=line.at,
-        name=line.text(name),
+        kind=row.kind,
+        at=row.at,
+        name=row.text(name),
         uid=outcome.uid or None,
         state=_row_state(outcome, cells, is_new=is_new, is_skipped=is_skipped),
         cells=cells,
         guesses=outcome.guesses,
-        is_struck=line.is_struck,
+        is_struck=row.is_struck,
     )
 
 
@@ -497,21 +510,23 @@ def restrict_to_share(outcome: RowOutcome, share: OfficeShare, content: Content,
 
     A row outside the share is skipped with a doubt on its cell `name`, and reveals nothing about the plan.
     """
-    known = content.items.get(outcome.uid)
+    existing = content.items.get(outcome.uid)
     refused = RowOutcome("", doubts={name: (Doubt.NOT_YOURS, "")})
-    if known is not None and (not share.has(content, known.uid) or (outcome.removes and known.uid in share.parts)):
+    if existing is not None and (
+        not share.has(content, existing.uid) or (outcome.removes and existing.uid in share.parts)
+    ):
         return refused
     project = cast(
         "Item[Project] | None", next((item for item in outcome.items if isinstance(item.body, Project)), None)
     )
     if project is None:
-        if known is not None or not outcome.items:
+        if existing is not None or not outcome.items:
             return outcome
         if share.home is None:
             return refused
         return replace(outcome, items=[replace(item, parent=share.home.uid) for item in outcome.items])
     if "set" in outcome.changed and project.parent not in share.within:
-        project = replace(project, parent=known.parent if known else None)
+        project = replace(project, parent=existing.parent if existing else None)
         outcome.items = [item for item in outcome.items if not isinstance(item.body, ProjectSet)]
         outcome.changed.remove("set")
         outcome.doubts["set"] = (Doubt.OTHER_SET, "")

@@ -1,4 +1,8 @@
-"""Apply a filled-in table to the working copy, as one change that its author can undo."""
+"""Applies a bulk fix to a plan's working copy, as one change that its author can undo.
+
+Findings, the problems that automatic checks report, share a `cause` if they are fixed in the same way. The writer fills
+in one table per cause, with a row for each affected object.
+"""
 
 from __future__ import annotations
 
@@ -58,8 +62,8 @@ def apply_bulk_fix(
 ) -> int:
     """Apply values, given by row key and column, and return the number of rows saved.
 
-    `seen` holds the versions of the rows that the writer was shown. Columns that a row does not have are ignored.
-    After an error, the caller must roll back the unit of work.
+    `seen_versions` holds the versions of the rows that the writer was shown. Columns that a row does not have are
+    ignored. After an error, the caller must roll back the unit of work.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.

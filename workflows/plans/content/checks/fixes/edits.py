@@ -1,4 +1,8 @@
-"""The edits that a bulk fix can make to one item. Each receives the entered text as its last argument."""
+"""The edits that a bulk fix can make to one item. Each receives the entered text as its last argument.
+
+A bulk fix is a table in which a writer corrects many findings of the automatic checks at once. An item is an object of
+the plan, and its `typed` entries hold input that could not be parsed. Amounts are in satang.
+"""
 
 from __future__ import annotations
 
@@ -218,9 +222,10 @@ def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
     """Make a total equal its years: drop it, or put the difference into one year or evenly into all."""
     if choice != FixAction.USE_SUM:
         years = list(editor.copy.frame.years) if choice == FixAction.SPREAD else [int(choice)]
-        present = editor.copy.part(editor.uid).money(editor.uid)
+        current_amounts = editor.copy.part(editor.uid).money(editor.uid)
+        # Each year gets whole baht, and the first year also gets the remainder.
         share = difference // SATANG_PER_BAHT // len(years) * SATANG_PER_BAHT
-        amounts = {year: present.get(year, 0) + share for year in years}
+        amounts = {year: current_amounts.get(year, 0) + share for year in years}
         amounts[years[0]] += difference - share * len(years)
         _write_amounts(editor, amounts)
     editor.change(stated_total=None)

@@ -1,4 +1,8 @@
-"""Build the table that fixes one cause: a row for each affected item, and a cell for each value to enter."""
+"""Builds the table of a bulk fix: a row for each affected item, and a cell for each value to enter.
+
+A finding is a problem that an automatic check found in a plan, and `Gap` is its kind. One table holds the findings of
+one cause, which are all fixed in the same way. Yearly fields have names such as `money.2028`.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ from workflows.plans.content.objects.values import Kind, Likeness, Stage
 
 CORRECTION = "correction"
 DISMISSAL = "dismissal"
+# how two similar projects are related
 LIKENESS = "likeness"
 """The columns that are not a field of the item."""
 _MISSING_LINKS: Final = {
@@ -137,7 +142,7 @@ class FixTableBuilder:
                 if content.items[uid].parent in issues
             }
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
-            present = ", ".join(name for uid, name in self._item_choices(Kind.ISSUE).items() if uid in issues)
+            current_issues = ", ".join(name for uid, name in self._item_choices(Kind.ISSUE).items() if uid in issues)
             related_links = (link for part in content.around(item) if part.uid != item.uid for link in part.body.links)
             is_inherited = any(
                 link.kind is Kind.ISSUE for link in related_links
@@ -146,7 +151,7 @@ class FixTableBuilder:
                 CORRECTION,
                 edit,
                 guidelines if is_inherited else _options(FixAction.FOLLOW_GUIDELINE) | guidelines,
-                present,
+                current_issues,
             )
 
     def _location_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
@@ -206,15 +211,19 @@ class FixTableBuilder:
             baht = to_baht(self._content.money(finding.uid)[int(year)])
             yield FixCell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
-            present = "".join(f"{yearly.target or 0:,f}" for yearly in body.values if yearly.year == int(year))
+            current_target = "".join(f"{yearly.target or 0:,f}" for yearly in body.values if yearly.year == int(year))
             yield FixCell(
-                finding.field, partial(edits.remove_target, finding.field), _options(FixAction.REMOVE), present
+                finding.field, partial(edits.remove_target, finding.field), _options(FixAction.REMOVE), current_target
             )
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
             yield FixCell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
 
     def _answer_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
-        """Offer dismissal only for what writers cannot edit: the registers of offices and areas, and an offer."""
+        """Yield a cell that classifies two similar projects or dismisses the finding.
+
+        Only what writers cannot edit may be dismissed: the registers of offices and areas, and a province's offer of a
+        project to its cluster.
+        """
         if finding.answer is not None:
             return
         if finding.other:
