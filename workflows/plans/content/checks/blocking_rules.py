@@ -98,7 +98,8 @@ def _load_overrides(session: Session) -> dict[tuple[str, str, str], FileRequirem
 def _effective_rules(
     step: SendingStep, overrides: Mapping[tuple[str, str, str], FileRequirement]
 ) -> dict[Gap, FileRequirement]:
-    step = RESOLVING if step == RANKING else step  # the planner learns before the meeting what would block it
+    # Ranking uses the rules of the committee's resolution, so that the planner learns early what would block it.
+    step = RESOLVING if step == RANKING else step
     defaults = _DEFAULT_RULES if step in SUBMISSION_STEPS else {}
     return {gap: overrides.get((step.process_id, step.element_id, gap)) or defaults.get(gap, _FREE) for gap in Gap}
 

@@ -103,9 +103,9 @@ def own_steps(
     for step in steps:
         step.label = labels.get(step.last)
         step.touched = _summarize_entries([entry for entry in entries if step.first <= entry.id <= step.last])
-    return list(_merge_autosaves(steps, only_adjacent=about is not None)), steps[-1].first if rows[
-        _PAGE_SIZE:
-    ] else None
+    merged_steps = list(_merge_autosaves(steps, only_adjacent=about is not None))
+    next_before = steps[-1].first if len(rows) > _PAGE_SIZE else None
+    return merged_steps, next_before
 
 
 def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:

@@ -251,10 +251,10 @@ class _ChapterMatcher:
             return
         if len(self._named[key]) == 1 and (parent is None or key in self._standard):
             yield from self._named[key]
-        if (numbering := _NUMBERING_PREFIX.match(key)) and key[
-            numbering.end() :
-        ] in self._standard - self._headings.keys():
-            yield from self._named[key[numbering.end() :]]
+        if numbering := _NUMBERING_PREFIX.match(key):
+            title = key[numbering.end() :]
+            if title in self._standard - self._headings.keys():
+                yield from self._named[title]
         for name in sorted(self._standard - self._headings.keys() if len(key) >= _MIN_PREFIX_LENGTH else ()):
             if name.startswith(key) or (key.startswith(name) and not any(map(str.isdecimal, key[len(name) :]))):
                 yield from (

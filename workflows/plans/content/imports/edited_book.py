@@ -138,12 +138,12 @@ def _is_unprinted(block: Block) -> bool:
 def _with_unprinted(
     base: Mapping[str, Block], yours: Mapping[str, Block], passages: Sequence[Passage]
 ) -> dict[str, Block]:
-    has_unread = any(
-        MISSING_FIGURE in passage.attached for passage in passages
-    )  # an unreadable image is not a deleted one
-    blocks = {key: block for key, block in base.items() if _is_unprinted(block) or (has_unread and block.image)} | dict(
-        yours
-    )
+    # An image that could not be read must not count as deleted.
+    has_unreadable_image = any(MISSING_FIGURE in passage.attached for passage in passages)
+    preserved = {
+        key: block for key, block in base.items() if _is_unprinted(block) or (has_unreadable_image and block.image)
+    }
+    blocks = preserved | dict(yours)
     return {key: blocks[key] for key in merged_order((), [key for key in base if key in blocks], list(yours))}
 
 

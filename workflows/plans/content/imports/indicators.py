@@ -127,7 +127,8 @@ class IndicatorLines:
             return None, None
         if _AREA.fullmatch(text) and self._surroundings.areas.is_own(text if text.startswith("TH") else text[:2]):
             return Place(area=text), None
-        is_from_reader = row.provisional is not None  # the list reader leaves a place as text only if it is unsure
+        # Only the list reader sets `provisional`, and it leaves a place as text only if it is unsure.
+        is_from_reader = row.provisional is not None
         place, doubt = (
             (Place(text=text, area=row.area), Code.AREA_GUESSED) if is_from_reader else self._surroundings.place(text)
         )

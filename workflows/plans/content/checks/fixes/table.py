@@ -144,9 +144,8 @@ class FixTableBuilder:
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
             current_issues = ", ".join(name for uid, name in self._item_choices(Kind.ISSUE).items() if uid in issues)
             related_links = (link for part in content.around(item) if part.uid != item.uid for link in part.body.links)
-            is_inherited = any(
-                link.kind is Kind.ISSUE for link in related_links
-            )  # the project's own links cannot change that
+            # An issue that the project's set or parts link to cannot be changed through the project's own links.
+            is_inherited = any(link.kind is Kind.ISSUE for link in related_links)
             yield FixCell(
                 CORRECTION,
                 edit,
