@@ -1,6 +1,11 @@
 """Merges a newer deployed version into a draft, so that approving the draft reverts nothing unnoticed.
 
-A draft is "overtaken" when another version of its process is deployed after the draft was created.
+A draft is an editable copy of a process. It is "overtaken" when another version of its process is deployed after the
+draft was created. "Catching up" is a three-way merge of that version into the draft, in which "own" is the draft's side
+and "clashes" are conflicts.
+
+An update draft holds a new release of a process that the application ships. Its `ancestor` is the earlier release from
+which the customised version derives.
 """
 
 from __future__ import annotations
@@ -60,6 +65,7 @@ class DraftMerger:
             return None
         draft_files = self._rows.files(draft_id)
         is_submitted = draft.state is not DraftState.EDITING and draft.base_id is not None
+        # A submitted draft with exactly the files of an earlier version is a rollback.
         if is_submitted and self._rows.editors(draft_id) and draft_files == self._deployments.files(base.id):
             return None
         file = self._diagram_of(draft_id, base.key)
@@ -67,12 +73,17 @@ class DraftMerger:
             return None
         before = self._files_of(base, file) if ancestor is None else ancestor
         newer_files = self._files_of(newer, file)
-        merged, own_first = (_merge_files(before, draft_files, newer_files, own_wins=wins) for wins in (False, True))
-        parts = tuple(dict.fromkeys((*merged.parts, *own_first.parts)))
-        return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files, ancestor)
+        newer_wins, draft_wins = (
+            _merge_files(before, draft_files, newer_files, own_wins=wins) for wins in (False, True)
+        )
+        parts = tuple(dict.fromkeys((*newer_wins.parts, *draft_wins.parts)))
+        return Overtaken(base, newer, parts, newer_wins.whole_files, newer_wins.files, draft_wins.files, ancestor)
 
     def offer_update(self, definition_id: int, release: Files, *, ancestor: Files, title: str) -> Draft | None:
-        """Implement `Proposals.offer_update`."""
+        """Create a draft that merges a new release into a customised version, unless nothing would change.
+
+        This implements `Proposals.offer_update`.
+        """
         if len(diagrams := diagrams_of(release)) != 1:
             raise InvalidArgument(f"Expected one diagram, but there are {len(diagrams)}.", field="files")
         current = self._files_of(self._deployments.get(definition_id), diagrams[0])
@@ -86,7 +97,10 @@ class DraftMerger:
         return self.catch_up(draft.id, revision=draft.revision, newer_id=overtaken.newer.id, keep="", note="")
 
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str, note: str) -> Draft:
-        """Implement `Proposals.catch_up`."""
+        """Merge the newer version into a draft. This implements `Proposals.catch_up`.
+
+        `keep` names the side that wins conflicts, "newer" or "own". With "whole", the draft's files stay as they are.
+        """
         check(self._tx, "draft")
         row = self._rows.claim(draft_id, revision, *_OPEN_STATES)
         overtaken = self.overtaken(draft_id)
@@ -98,19 +112,21 @@ class DraftMerger:
             raise InvalidArgument(
                 f"Expected one of {', '.join(files_by_choice)} to be kept, but got {keep!r}.", field="keep"
             )
-        undoes = keep == "whole" or (keep == "own" and overtaken.clashes)
-        if undoes and not note.strip():
+        discards_newer_changes = keep == "whole" or (keep == "own" and overtaken.clashes)
+        if discards_newer_changes and not note.strip():
             raise InvalidArgument("Expected a note that names what is undone, but it is empty.", field="note")
         files = files_by_choice.get(keep, overtaken.merged)
         changes = {
             name: files.get(name) for name in {**draft_files, **files} if files.get(name) != draft_files.get(name)
         }
         self._rows.put_files(draft_id, changes, row.revision + 1)
-        stays_proposed = row.state == str(DraftState.PROPOSED) and not undoes and not overtaken.clashes
+        stays_proposed = row.state == str(DraftState.PROPOSED) and not discards_newer_changes and not overtaken.clashes
         self._rows.change(row, base_id=newer_id, state=row.state if stays_proposed else str(DraftState.EDITING))
         if not stays_proposed and row.state != str(DraftState.EDITING):
             self._rows.record_event(draft_id, "withdrawn", row.revision + 1)
-        self._rows.record_event(draft_id, "undoes_newer" if undoes else "merged", row.revision + 1, note)
+        self._rows.record_event(
+            draft_id, "undoes_newer" if discards_newer_changes else "merged", row.revision + 1, note
+        )
         return to_draft(self._rows.read(draft_id))
 
     def _overtaken_new_process(self, draft: Draft) -> Overtaken | None:
@@ -121,8 +137,8 @@ class DraftMerger:
             return None
         draft_files = self._rows.files(draft.id)
         newer_files = self._files_of(versions[0], file)
-        merged, own_first = (_merge_files({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
-        return Overtaken(versions[0], versions[0], (), merged.whole_files, merged.files, own_first.files)
+        newer_wins, draft_wins = (_merge_files({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
+        return Overtaken(versions[0], versions[0], (), newer_wins.whole_files, newer_wins.files, draft_wins.files)
 
     def _diagram_of(self, draft_id: int, process_id: str | None) -> str | None:
         return next((bundle.file for bundle in self._drafts.bundles(draft_id) if bundle.process.id == process_id), None)
@@ -161,7 +177,7 @@ def _merge_files(before: Files, draft_files: Files, newer_files: Files, *, own_w
         draft_content = draft_files.get(name)
         newer_content = newer_files.get(name)
         content = newer_content if draft_content == base_content else draft_content
-        if len({base_content, draft_content, newer_content}) == 3:  # noqa: PLR2004
+        if len({base_content, draft_content, newer_content}) == 3:  # noqa: PLR2004 - all three differ
             merged = None
             if base_content and draft_content and newer_content and name in diagrams_of(draft_files):
                 with suppress(DeploymentRejected):

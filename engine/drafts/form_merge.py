@@ -1,4 +1,7 @@
-"""Merges two changes of a form field by field."""
+"""Performs a three-way merge of a form-js schema, field by field.
+
+`before` is the common ancestor of the edited copies `ours` and `theirs`. With `own_wins`, `ours` wins conflicts.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +42,7 @@ class _JsonMerge:
         self.has_conflict = False
 
     def value(self, before: Any, ours: Any, theirs: Any, name: str = "") -> Any:
+        """Return the merged JSON value. `name` is its key in the enclosing object."""
         if ours in (before, theirs):
             return theirs
         if theirs == before:

@@ -1,4 +1,8 @@
-"""Previews whether running instances could migrate to a draft's process, without writing anything."""
+"""Previews whether running instances could migrate to a draft's process, without writing anything.
+
+A draft is an editable copy of a process that is not deployed yet. The normal migration service is run against a
+temporary version that stands for the draft. A `Bundle` is one process with its files.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +68,7 @@ class _MigrationsToDraft(Migrations):
     def __init__(self, tx: Transaction, process_id: str, together: Sequence[Bundle]) -> None:
         super().__init__(tx)
         self._process_id = process_id
+        # Finds the steps at which an instance would get stuck in the new versions.
         self._stuck = StuckVersions(tx, together)
         self._draft_versions = {bundle.process.id: self._draft_version(bundle) for bundle in together}
         self._analysed[_DRAFT_DEFINITION_ID] = self._draft_versions[process_id]
@@ -73,6 +78,7 @@ class _MigrationsToDraft(Migrations):
         return VersionAnalysis(bundle.process, forms.__getitem__, self._drafted_callee, self._tx.ports.reserved)
 
     def _drafted_callee(self, element: Element) -> VersionAnalysis | None:
+        """Return the process that a call activity calls, preferring the draft's version to a deployed one."""
         call = element.call
         if (
             call is not None

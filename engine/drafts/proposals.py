@@ -1,4 +1,9 @@
-"""Deploys a draft after a second person approves it, either immediately or at its effective time."""
+"""Deploys a draft after a second person approves it, either immediately or at its effective time.
+
+A draft is an editable copy of a process, and a proposal is a draft that awaits approval. A draft is "overtaken" if
+another version was deployed after it was created. "Grounds" are the proposer's justification for a validation problem
+that the application accepts only with a reason. The approver must confirm each such problem.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +35,7 @@ if TYPE_CHECKING:
 
 _DRAFT: Final = DraftRow.__table__.c
 _APPROVED: Final = _DRAFT.state == str(DraftState.APPROVED)
+# The kinds of history entry that store the proposer's justification and the approver's confirmation.
 GROUNDS_NAMED: Final = "grounds_named"
 GROUNDS_CONFIRMED: Final = "grounds_confirmed"
 
@@ -241,11 +247,11 @@ class Proposals:
         tx = self._tx
         check(tx, "deploy")
         row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
-        alone = approves_alone(tx, *self._rows.authors(row), single=single)
+        is_self_approval = approves_alone(tx, *self._rows.authors(row), single=single)
         lock_versions(tx)
         if self.overtaken(draft_id) is not None:
             raise DraftOvertaken(draft_id=draft_id)
-        kind = "approved_alone" if alone else "approved"
+        kind = "approved_alone" if is_self_approval else "approved"
         for name in self._require_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
             self._rows.record_event(draft_id, GROUNDS_CONFIRMED, revision, name)
         if row.effective_at is not None and row.effective_at > tx.now:

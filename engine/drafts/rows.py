@@ -1,4 +1,8 @@
-"""Reads, locks and updates the database rows of drafts, and records their history."""
+"""Reads, locks and updates the database rows of drafts, and records their history.
+
+A draft is an editable copy of a process. Its revision number grows with every change, which detects concurrent edits.
+Its authors are tracked because somebody else must approve it.
+"""
 
 from __future__ import annotations
 
@@ -110,6 +114,7 @@ class DraftRows:
             "at": tx.now,
             "kind": kind,
             "actor": tx.actor.id,
+            # The position in which the actor was working.
             "capacity": tx.actor.capacity,
             "revision": revision,
             "note": note,
@@ -172,6 +177,7 @@ class DraftRows:
                 "name": name,
                 "content": content or b"",
                 "revision": revision,
+                # A deleted file keeps its row, so that the deletion has a revision too.
                 "taken_out": content is None,
             }
             for name, content in changes.items()

@@ -1,4 +1,8 @@
-"""Drafts: files that are edited before anybody deploys them."""
+"""Creates, edits and reads drafts, which are sets of process files that are not deployed yet.
+
+A draft's revision number grows with every change. Callers pass the revision that they last saw, so that concurrent
+edits are detected. `proposals.py` handles approval and deployment.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ _DRAFT: Final = DraftRow.__table__.c
 _EVENT: Final = DraftEventRow.__table__.c
 MAX_FILES: Final = 200
 MAX_TITLE_LENGTH: Final = 200
+# "approved_alone" records that the only administrator approved their own draft.
 _APPROVALS: Final = ("approved", "approved_alone")
 
 
@@ -109,8 +114,8 @@ class Drafts:
         row = self._rows.read(draft_id)
         files = self.files(draft_id)
         is_submitted = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
-        goes_back = is_submitted and row.base_id is not None and files == self._deployments.files(row.base_id)
-        return self._deployments.check_proposed(files, goes_back=goes_back)
+        is_rollback = is_submitted and row.base_id is not None and files == self._deployments.files(row.base_id)
+        return self._deployments.check_proposed(files, goes_back=is_rollback)
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
         """Return the processes that a draft would deploy, omitting unreadable diagrams.

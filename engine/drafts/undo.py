@@ -26,6 +26,7 @@ class DraftUndo:
 
     def keep(self, draft_id: int, revision: int, before: Changes, after: Files) -> None:
         """Store the content that files had before a revision. None marks a file that the revision added."""
+        # The hash of the resulting files later shows whether anything else has changed them.
         digest = _digest(after)
         rows = [
             {"draft_id": draft_id, "revision": revision, "name": name, "content": content, "digest": digest}

@@ -1,4 +1,8 @@
-"""Stores the source of an update: a draft that brings the host's new release of a process to a customised version."""
+"""Stores the releases from which an update draft was made.
+
+The application ships processes, which administrators can customise. An update is a draft that merges a new release of
+such a process into the customised version.
+"""
 
 from __future__ import annotations
 
@@ -24,8 +28,10 @@ SOURCE: Final = "update_source"
 class UpdateSource:
     """The two releases between which an update was made. Editing the draft does not change them."""
 
+    # The earlier release, from which the customised version derives.
     ancestor: Files
     release: Files
+    # Whether the customised version has been merged into the draft, or its changes have been deliberately discarded.
     is_merged: bool
 
 

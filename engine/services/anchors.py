@@ -1,4 +1,8 @@
-"""Creates and reads anchors, which are signed checkpoints of the audit log."""
+"""Creates and reads anchors, which are signed checkpoints of the audit log.
+
+Each process instance has a hash chain of audit entries. An anchor signs the length and the last hash of each chain that
+has changed, plus the hash of the previous anchor, so that later tampering can be detected.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,8 @@ MAX_CHAINS: Final = 10_000
 
 _ANCHOR: Final = AnchorRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.c
-# arbitrary key; held until the transaction ends
+# Lets one transaction at a time create an anchor on PostgreSQL. The key is arbitrary, and the lock is held until the
+# transaction ends.
 _ANCHOR_LOCK: Final = text("SELECT pg_advisory_xact_lock(5170002)")
 _LATEST: Final = select(AnchorRow.__table__).order_by(_ANCHOR.sequence.desc()).limit(1)
 _CHANGED: Final = (

@@ -1,6 +1,6 @@
-"""Checks permissions with the host's policy.
+"""Checks permissions with the policy of the host, which is the application that embeds the engine.
 
-If the host has no policy, a task is open to its assignee, its candidates and the engine itself.
+If the host has no policy, a task is open to its assignee, its candidates and the engine itself (`SYSTEM`).
 """
 
 from __future__ import annotations
@@ -75,6 +75,7 @@ class DefaultPolicy:
 def prefetch_groups(tx: Transaction) -> None:
     """Let the host fetch the actor's groups with the next query, to save a round trip to the database server."""
     identity: Any = tx.ports.identity
+    # `locks_rows` is true on PostgreSQL.
     if tx.locks_rows and _supports_prefetch(identity.__class__):
         identity.ask_ahead(tx.session, tx.actor, tx.now)
 
@@ -92,6 +93,7 @@ def check_task(
     `assignee` is the person who would receive the task. `actor` overrides the transaction's actor.
     """
     actor = actor or tx.actor
+    # The engine itself may not complete or reopen a protected decision step, such as an approval.
     if actor.id == SYSTEM.id and action in {"complete", "reopen"}:
         expect_ordinary_task(tx, task.definition_id, task.element_id)
     if tx.ports.authority is not None:
@@ -141,10 +143,12 @@ def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:
 
 
 def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:
-    """Return whether the actor is approving their own request, which only `single` allows.
+    """Return whether the actor is approving their own request.
+
+    `allow_self_approval` is meant for installations that have only one administrator.
 
     Raises:
-        NotAuthorized: The actor is an author, and the installation has more than one administrator.
+        NotAuthorized: The actor is an author, and self-approval is not allowed.
     """
     alone = tx.actor.id in authors
     if alone and not single:

@@ -67,16 +67,16 @@ def bundle_of(file: str, process: Process, files: Files) -> Bundle:
     """Build a process's bundle from its diagram, the forms that it uses, and all other resource files."""
     forms = form_ids(files)
     used_form_ids = {element.user_task.form_id for element in process.elements.values() if element.user_task}
-    chosen: dict[str, tuple[str, str | None]] = {file: ("diagram", None)}
+    kind_and_form_by_file: dict[str, tuple[str, str | None]] = {file: ("diagram", None)}
     for form_id, name in forms.items():
         if form_id in used_form_ids:
-            chosen[name] = ("form", form_id)
+            kind_and_form_by_file[name] = ("form", form_id)
     for name in files:
         if is_resource(name) and name not in forms.values():
-            chosen[name] = ("other", None)
+            kind_and_form_by_file[name] = ("other", None)
     bundle_files = {
         name: BundleFile(kind, form_id, hashlib.sha256(files[name]).hexdigest(), files[name])
-        for name, (kind, form_id) in sorted(chosen.items())
+        for name, (kind, form_id) in sorted(kind_and_form_by_file.items())
     }
     return Bundle(process, file, bundle_files)
 

@@ -1,6 +1,7 @@
 """Finds the call activities whose called process contains a step at which a person must decide.
 
-Skipping such an activity would also skip that decision.
+Skipping such an activity would also skip that decision. The application's `Reserved` port names these steps: protected
+decisions, such as approvals, and steps that may be skipped only with a legal basis.
 """
 
 from __future__ import annotations

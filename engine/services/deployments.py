@@ -1,4 +1,8 @@
-"""Validates files, stores them as new process versions, and reads the deployed versions."""
+"""Validates files, stores them as new process versions, and reads the deployed versions.
+
+Each version has a bundle: its diagram with its forms, decisions and texts. File contents are stored once, by hash.
+`Ports` holds the settings and hooks of the application that embeds the engine.
+"""
 
 from __future__ import annotations
 
@@ -143,6 +147,7 @@ class Deployments:
             {
                 "at": tx.now,
                 "author": tx.actor.id,
+                # The position in which the actor was working.
                 "capacity": tx.actor.capacity,
                 "note": note,
                 "warnings": codec.dumps(warnings).decode(),
@@ -371,6 +376,7 @@ class Deployments:
             "deployed_at": tx.now,
             "author": context.author,
             "note": context.note,
+            # Jobs of this version see all variables in scope, and not only those of their input mappings.
             "jobs_see_scope": True,
         }
         definition_id: int = tx.connection.execute(_INSERT_DEFINITION, row).scalar_one()
@@ -379,6 +385,7 @@ class Deployments:
             store_content(tx, file.sha256, file.content)
             file_row = {"name": name, "kind": file.kind, "form_id": file.form_id, "sha256": file.sha256}
             tx.connection.execute(_INSERT_BUNDLE_FILE, {"definition_id": definition_id, **file_row})
+        # The normalised names of the user tasks are stored for the inbox search.
         task_names = [
             {"definition_id": definition_id, "element_id": element.id, "words": fold(element.name or element.id)}
             for element in process.elements.values()

@@ -1,4 +1,8 @@
-"""Changes the due dates of open tasks in bulk, with their timers, audit entries and events."""
+"""Changes the due dates of open tasks in bulk, with their timers, audit entries and events.
+
+`Prepared.put` queues a statement, so that several are sent together. The SQL parameter `run` is an instance ID, and the
+column `part` names the piece of the instance's saved state to which a task or timer belongs.
+"""
 
 from __future__ import annotations
 
@@ -60,16 +64,19 @@ class DueMove:
     due_at: dt.datetime | None
 
 
-def lock_tasks(tx: Transaction, keys: Iterable[int]) -> list[tuple[LockedInstance, dict[str, Any]]]:
+def lock_tasks(tx: Transaction, task_ids: Iterable[int]) -> list[tuple[LockedInstance, dict[str, Any]]]:
     """Lock the tasks' instances in ID order, and return each open task with its instance."""
-    parameters = {"keys": list(keys)}
+    parameters = {"keys": list(task_ids)}
     instances = lock_instances(tx, _INSTANCES_OF_TASKS, parameters)
     rows = tx.connection.execute(_TASKS, parameters).mappings()
     return [(instances[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in instances]
 
 
 def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_ref: str) -> list[dict[str, Any]]:
-    """Set the new due dates of tasks with a few batched statements, and return the updated rows."""
+    """Set the new due dates of tasks with a few batched statements, and return the updated rows.
+
+    `order_ref` is the reference of the official order behind the change, or empty.
+    """
     changed = [{**move.row, "due_at": move.due_at} for move in moves]
     for move, row in zip(moves, changed, strict=True):
         parameters = {"key": row["id"], "seen_assignee": row["assignee"], "new_due": row["due_at"]}
@@ -81,6 +88,7 @@ def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_re
         move.run.record("task_due_changed", row["element_id"], details, by=tx.actor)
         facts = {**instance_event_fields(tx, move.run), **task_event_fields(row)}
         tx.emit(TaskDueChanged(**facts, previous_due_at=move.row["due_at"], reason=reason, order_ref=order_ref))
+    # The candidate rows hold a copy of the due date, by which the inbox is sorted.
     move_candidates(tx, *((move.row, row) for move, row in zip(moves, changed, strict=True)))
     save_instances(tx, {move.run.id: move.run for move in moves}.values())
     tx.dispatch()

@@ -115,6 +115,7 @@ class Erasure:
                 )
                 attested[str(row.seq)] = digest(bytes(row.previous or GENESIS), entry).hex()
                 changed[row.seq] = details
+            # "lines" maps the sequence number of each edited entry to the hash of its new content.
             instance.record(ERASED, None, {"lines": attested, "reason": reason}, by=self._tx.actor)
         instance.save()
         change = (
@@ -134,6 +135,7 @@ class Erasure:
     def _replace(self, table: Table, columns: Iterable[str], text: str, replacement: str) -> None:
         for name in columns:
             column = table.c[name]
+            # This is the only binary column.
             if name == "data":
                 self._replace_bytes(table, text.encode(), replacement.encode())
                 continue
@@ -177,6 +179,7 @@ def _table(name: str) -> Table:
 
 
 def _as_json(text: str) -> str:
+    """Return a text as it appears inside a JSON string: escaped, but without the quotes."""
     return orjson.dumps(text).decode()[1:-1]
 
 

@@ -1,4 +1,8 @@
-"""Reads the audit log, and verifies that no entry was altered, removed or reordered."""
+"""Reads the audit log, and verifies that no entry was altered, removed or reordered.
+
+`seq` numbers the entries of one instance, and each entry's hash covers the previous one. An anchor is a signed
+checkpoint of these hashes. In the SQL, the parameter `run` is an instance ID and `most` is the page size.
+"""
 
 from __future__ import annotations
 
@@ -178,6 +182,7 @@ def _to_entry(row: AnyRow) -> HistoryEntry:
         seq=row.seq,
         at=row.at,
         actor=row.actor,
+        # The position in which the actor was working.
         capacity=row.capacity,
         kind=row.kind,
         element_id=row.element_id,

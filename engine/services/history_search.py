@@ -1,4 +1,9 @@
-"""Searches the audit entries of all instances, newest first."""
+"""Searches the audit entries of all instances, newest first.
+
+An operation is the set of entries that one actor wrote to one instance at the same time. A repair is an administrator's
+manual change to a running instance. The condition `BY_PEOPLE` excludes the engine's own entries, and `NO_ROUTINE`
+excludes the very frequent kinds.
+"""
 
 from __future__ import annotations
 

@@ -41,11 +41,12 @@ class Commands:
         self._tx = tx
         self._key = _validate_key(key)
         self._command_count = 0
+        # Whether any command returned a stored result instead of being executed.
         self.replayed = False
 
     def once(
         self,
-        kind: type[T],
+        result_type: type[T],
         command_name: str,
         arguments: Mapping[str, object],
         execute: Callable[[], T],
@@ -65,7 +66,7 @@ class Commands:
         content = codec.dumps_canonical({"verb": command_name, "actor": self._tx.actor.id, **arguments})
         digest = hashlib.sha256(content).hexdigest()
         if not self._reserve(key, digest):
-            return self._replay(kind, key, digest)
+            return self._replay(result_type, key, digest)
         result = execute()
         _STORE_RESULT.put(self._tx.connection, {"this": key, "text": _serialize_result(result)})
         return result
@@ -76,13 +77,13 @@ class Commands:
         statement = _ADD[self._tx.connection.dialect.name]
         return statement.run(self._tx.connection, row) == 1
 
-    def _replay(self, kind: type[T], key: str, digest: str) -> T:
+    def _replay(self, result_type: type[T], key: str, digest: str) -> T:
         row = _FIND.row(self._tx.connection, {"key": key})
         assert row is not None
         if row["digest"] != digest:
             raise IdempotencyMismatch(idempotency_key=key)
         self.replayed = True
-        return _deserialize_result(kind, row["answer"])
+        return _deserialize_result(result_type, row["answer"])
 
 
 def _validate_key(key: str | None) -> str | None:
@@ -96,11 +97,11 @@ def _serialize_result(result: Any) -> str:
     return codec.dumps_record(result).decode()
 
 
-def _deserialize_result(kind: type[T], text: str) -> T:
+def _deserialize_result(result_type: type[T], text: str) -> T:
     values = codec.loads(text)
-    if kind in _STATES:
-        values["state"] = _STATES[kind](values["state"])
+    if result_type in _STATES:
+        values["state"] = _STATES[result_type](values["state"])
     for name in ("candidate_groups", "candidate_users"):
         if name in values:
             values[name] = tuple(values[name])
-    return kind(**values)
+    return result_type(**values)

@@ -11,11 +11,11 @@ _MAX_ID = 2**63 - 1
 _MAX_DIGITS: Final = 100  # `int` refuses very long texts
 
 
-def parse_id(text: str | int, missing: type[NotFound]) -> int:
+def parse_id(text: str | int, error_class: type[NotFound]) -> int:
     """Parse an ID. A malformed ID is treated as one that does not exist.
 
     Raises:
-        NotFound: The text is not a valid ID. The error has the class `missing`.
+        NotFound: The text is not a valid ID. The error is an instance of `error_class`.
         InvalidArgument: The ID is neither a string nor an integer.
     """
     check_argument_type("id", text, (str, int))
@@ -23,4 +23,4 @@ def parse_id(text: str | int, missing: type[NotFound]) -> int:
         return text
     if text.isascii() and text.isdigit() and len(text) <= _MAX_DIGITS and int(text) <= _MAX_ID:
         return int(text)
-    raise missing(id=text)
+    raise error_class(id=text)

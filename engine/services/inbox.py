@@ -1,4 +1,9 @@
-"""Reads a person's task lists (assigned, claimable, waiting, done) by page, with counts by due date."""
+"""Reads a person's task lists (assigned, claimable, waiting, done) by page, with counts by due date.
+
+A subject is the business key of a case, and a step is an element of a process version. A query's `shape` determines its
+SQL, and `shape.walk` is the index scan that it uses. The waiting list needs two scans: one for the subjects that the
+person has worked on, and one (`HANDED`) for other tasks that they handed to someone else.
+"""
 
 from __future__ import annotations
 
@@ -81,6 +86,7 @@ class InboxFilter:
     due_from: dt.datetime | None = None
     due_before: dt.datetime | None = None
     without_due: bool = False  #: Whether `due_from` also matches tasks without a due date.
+    # Selects or excludes the tasks that were already overdue when they were created.
     came_late: CameLate | None = None
     withheld: Withheld | None = None  #: The business keys to hide from the `WAITING` and `DONE` lists.
 
@@ -110,6 +116,7 @@ class Inbox:
 
     def prefetch_mine(self, wanted: InboxFilter, *, limit: int) -> None:
         """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""
+        # `locks_rows` is true on PostgreSQL.
         if self._tx.locks_rows and (query := self._build_query(TaskList.MINE, wanted)) is not None:
             first = query.up_to(min(limit, MAX_PAGE_SIZE) + 1)
             page_statement(first.shape).ahead(self._tx.connection, first.values)
@@ -197,22 +204,28 @@ class Inbox:
         counted = iter(self._count((part, PART_LIMIT + 1) for part in interval_queries if part is not None))
         return tuple(0 if part is None else next(counted) for part in interval_queries)
 
-    def _page_and_counts(self, cache_key: _DueCountsKey, query: InboxQuery, apart: CameLate | None) -> Sequence[Any]:
+    def _page_and_counts(
+        self, cache_key: _DueCountsKey, query: InboxQuery, late_filter: CameLate | None
+    ) -> Sequence[Any]:
         """Return the rows of a page, and cache the whole list's counts by due date."""
         which, criteria, bounds = cache_key
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = page_and_counts(query.shape, len(bounds), apart, PART_LIMIT + 1).rows(self._tx.connection, values)
+        rows = page_and_counts(query.shape, len(bounds), late_filter, PART_LIMIT + 1).rows(self._tx.connection, values)
         if rows:
-            before = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
-            handed = self._counted_by_due(query.by(ScanStrategy.HANDED), bounds)
-            counts = [end - start + more for (start, end), more in zip(pairwise(before), handed, strict=True)]
+            # Every row carries the cumulative counts before each bound, and in "apart" the count for `late_filter`.
+            cumulative_counts = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
+            handed_counts = self._counted_by_due(query.by(ScanStrategy.HANDED), bounds)
+            counts = [
+                end - start + handed_count
+                for (start, end), handed_count in zip(pairwise(cumulative_counts), handed_counts, strict=True)
+            ]
             self._counts_by_due[cache_key] = tuple(min(count, PART_LIMIT + 1) for count in counts)
             overdue = replace(criteria, due_before=min(bounds[0], criteria.due_before or NEVER))
             self._section_counts[which, overdue] = counts[0]
-            if apart is not None and not handed[0]:
-                self._section_counts[which, replace(overdue, came_late=apart)] = rows[0]["apart"]
+            if late_filter is not None and not handed_counts[0]:
+                self._section_counts[which, replace(overdue, came_late=late_filter)] = rows[0]["apart"]
                 if rows[0]["apart"] <= PART_LIMIT:  # a capped count would leave the remainder unknown
-                    others = replace(overdue, came_late=replace(apart, wanted=not apart.wanted))
+                    others = replace(overdue, came_late=replace(late_filter, wanted=not late_filter.wanted))
                     self._section_counts[which, others] = counts[0] - rows[0]["apart"]
         return rows
 
@@ -265,17 +278,18 @@ class Inbox:
 
     def _build_base_query(self, which: TaskList, criteria: InboxFilter) -> InboxQuery | None:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
-        names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
+        # Candidates are stored with the prefix "u:" for a user and "g:" for a group. `holder` is the assignee to match.
+        candidate_names = [f"u:{criteria.person}", *(f"g:{group}" for group in sorted(criteria.groups))]
         values: dict[str, Any] = {"person": criteria.person, "holder": NO_ASSIGNEE}
-        walk = ScanStrategy.HELD
+        scan = ScanStrategy.HELD
         withheld = criteria.withheld
-        unclaimed = len(names) if which is TaskList.TO_DO else 0
+        unclaimed_name_count = len(candidate_names) if which is TaskList.TO_DO else 0
         if which in {TaskList.MINE, TaskList.TO_DO}:
-            names.append(ANYBODY)
+            candidate_names.append(ANYBODY)
             values["holder"] = criteria.person
         elif which is not TaskList.TAKEABLE:
-            walk = ScanStrategy.DONE if which is TaskList.DONE else ScanStrategy.WAITING_BY_SUBJECT
-        if walk is ScanStrategy.HELD:
+            scan = ScanStrategy.DONE if which is TaskList.DONE else ScanStrategy.WAITING_BY_SUBJECT
+        if scan is ScanStrategy.HELD:
             withheld = None
         search: SearchTerms | None = None
         if criteria.text.strip():
@@ -286,16 +300,16 @@ class Inbox:
             values |= search_values
             if search is None:
                 return None
-        values |= {f"name_{index}": name for index, name in enumerate(names)}
+        values |= {f"name_{index}": name for index, name in enumerate(candidate_names)}
         if withheld is not None:
             values.update(withheld.values)
         values["process"] = criteria.process_id
         if criteria.task_id is not None:
             values["task"] = parse_id(criteria.task_id, TaskNotFound)
         shape = QueryShape(
-            walk=walk,
-            names=len(names),
-            unclaimed=unclaimed,
+            walk=scan,
+            names=len(candidate_names),
+            unclaimed=unclaimed_name_count,
             process=bool(criteria.process_id),
             search_filter=search,
             withheld=withheld.keys if withheld is not None else None,

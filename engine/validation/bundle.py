@@ -1,4 +1,8 @@
-"""Checks the references between the files of a bundle: called processes, decisions and forms."""
+"""Checks the references between the files of a bundle: called processes, decisions and forms.
+
+A bundle is the set of files that are deployed together. A reference with the binding "deployment" must be resolved
+within the bundle; with other bindings it may also name something that is already deployed.
+"""
 
 from __future__ import annotations
 
@@ -30,48 +34,50 @@ class Known:
 
 
 def check_bundle(
-    executed: Iterable[tuple[Definitions, Process]], forms: frozenset[str], known: Known
+    executable: Iterable[tuple[Definitions, Process]], forms: frozenset[str], known: Known
 ) -> Iterator[Problem]:
     """Yield problems for calls to missing processes, call cycles, missing forms and duplicate processes."""
-    executed = tuple(executed)
-    files: dict[str, str] = {}
-    for definitions, process in executed:
-        other = files.setdefault(process.id, definitions.file)
-        if other != definitions.file:
+    executable = tuple(executable)
+    file_by_process: dict[str, str] = {}
+    for definitions, process in executable:
+        first_file = file_by_process.setdefault(process.id, definitions.file)
+        if first_file != definitions.file:
             yield c.DUPLICATE_PROCESS.problem(
-                element_id=process.id, file=definitions.file, line=process.line, id=process.id, other=other
+                element_id=process.id, file=definitions.file, line=process.line, id=process.id, other=first_file
             )
-    uncallable_ids = {process.id for _, process in executed if not _can_be_called(process)}
-    for definitions, process in executed:
+    uncallable_ids = {process.id for _, process in executable if not _can_be_called(process)}
+    for definitions, process in executable:
         for element in process.elements.values():
-            yield from _check_call(element, definitions.file, files, known)
+            yield from _check_call(element, definitions.file, file_by_process, known)
             called = element.call.process_id.text.strip() if element.call is not None else ""
             if called in uncallable_ids:
                 yield c.CALL_WITHOUT_START.problem(
                     element_id=element.id, file=definitions.file, line=element.line, process=called
                 )
             yield from _check_form(element, definitions.file, forms | known.forms)
-    yield from _check_call_cycles([process for _, process in executed], files)
+    yield from _check_call_cycles([process for _, process in executable], file_by_process)
 
 
 def check_decisions(
-    executed: Iterable[tuple[Definitions, Process]], decisions: DecisionFiles, known: Known
+    executable: Iterable[tuple[Definitions, Process]], decisions: DecisionFiles, known: Known
 ) -> Iterator[Problem]:
     """Yield problems for duplicate decisions and for business rule tasks whose decision is missing."""
-    files: dict[str, str] = {}
+    file_by_decision: dict[str, str] = {}
     for file in decisions.files.values():
         for decision in file.own():
-            other = files.setdefault(decision.id, file.file)
-            if other != file.file:
-                yield c.DECISION_TWICE.problem(element_id=decision.id, file=file.file, name=decision.id, other=other)
-    for definitions, process in executed:
+            first_file = file_by_decision.setdefault(decision.id, file.file)
+            if first_file != file.file:
+                yield c.DECISION_TWICE.problem(
+                    element_id=decision.id, file=file.file, name=decision.id, other=first_file
+                )
+    for definitions, process in executable:
         for element in process.elements.values():
             called = element.decision
             if called is None or called.decision_id.is_feel or not called.decision_id.text.strip():
                 continue
             decision_id = called.decision_id.text.strip()
             deployed = called.binding != "deployment" and decision_id in known.decisions
-            if decision_id not in files and not deployed:
+            if decision_id not in file_by_decision and not deployed:
                 yield c.UNKNOWN_DECISION.problem(
                     element_id=element.id, file=definitions.file, line=element.line, decision=decision_id
                 )
@@ -81,7 +87,7 @@ def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]
     """Return the bundle's forms by ID, and their problems. A form without an `id` uses its file name."""
     problems: list[Problem] = []
     forms: dict[str, dict[str, Any]] = {}
-    files: dict[str, str] = {}
+    file_by_form: dict[str, str] = {}
     for name, data in resources.items():
         path = PurePosixPath(name)
         if path.suffix.lower() not in _FORM_SUFFIXES:
@@ -98,9 +104,9 @@ def read_forms(resources: Mapping[str, bytes]) -> tuple[dict[str, dict[str, Any]
         declared_id = form.get("id")
         form_id = declared_id if isinstance(declared_id, str) and declared_id else path.stem
         forms.setdefault(form_id, form)
-        other = files.setdefault(form_id, name)
-        if other != name:
-            problems.append(c.DUPLICATE_FORM.problem(element_id=form_id, file=name, form=form_id, other=other))
+        first_file = file_by_form.setdefault(form_id, name)
+        if first_file != name:
+            problems.append(c.DUPLICATE_FORM.problem(element_id=form_id, file=name, form=form_id, other=first_file))
     return forms, problems
 
 
@@ -125,12 +131,12 @@ def _can_be_called(process: Process) -> bool:
     return has_plain_start or not any(triggered_starts(process))
 
 
-def _check_call(element: Element, file: str, files: Mapping[str, str], known: Known) -> Iterator[Problem]:
+def _check_call(element: Element, file: str, file_by_process: Mapping[str, str], known: Known) -> Iterator[Problem]:
     call = element.call
     if call is None or call.process_id.is_feel or not call.process_id.text.strip():
         return
     process_id = call.process_id.text.strip()
-    if process_id in files or (call.binding != "deployment" and process_id in known.processes):
+    if process_id in file_by_process or (call.binding != "deployment" and process_id in known.processes):
         return
     yield c.UNKNOWN_PROCESS.problem(element_id=element.id, file=file, line=element.line, process=process_id)
 
@@ -152,7 +158,7 @@ def _check_form(element: Element, file: str, forms: frozenset[str]) -> Iterator[
         yield c.UNKNOWN_FORM.problem(element_id=element.id, file=file, line=element.line, form=form)
 
 
-def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> Iterator[Problem]:
+def _check_call_cycles(processes: list[Process], file_by_process: Mapping[str, str]) -> Iterator[Problem]:
     """Report processes that call each other in a cycle.
 
     Processes that call none of the remaining ones are removed repeatedly, which leaves only the cycles and their
@@ -163,7 +169,7 @@ def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> It
     for process in processes:
         for element in process.elements.values():
             called = element.call.process_id.text if element.call is not None else ""
-            if called in files:
+            if called in file_by_process:
                 calls.setdefault(process.id, set()).add(called)
                 callers.setdefault(called, set()).add(process.id)
     waiting = [process.id for process in processes if not calls.get(process.id)]
@@ -176,5 +182,5 @@ def _check_call_cycles(processes: list[Process], files: Mapping[str, str]) -> It
     cycle_ids = sorted(process_id for process_id, called in calls.items() if called)
     if cycle_ids:
         yield c.CALL_RECURSION.problem(
-            element_id=cycle_ids[0], file=files[cycle_ids[0]], processes=", ".join(cycle_ids)
+            element_id=cycle_ids[0], file=file_by_process[cycle_ids[0]], processes=", ".join(cycle_ids)
         )

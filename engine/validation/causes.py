@@ -1,5 +1,8 @@
 """Groups validation problems by the gap in the diagram that causes them.
 
+A gap is a missing flow or node that disconnects the diagram. It is found by comparison with the previous version, or
+guessed from the loose ends.
+
 A problem follows from a gap if it disappears when the gap is closed. The files are validated again to find out, so the
 grouping also covers the application's own rules.
 """
@@ -54,7 +57,7 @@ def group_by_cause(
     names = sorted({problem.file for problem in problems} & files.keys()) if len(problems) > 1 else []
     graphs = {name: graph for name in names if not is_resource(name) and (graph := _parse_graph(name, files[name]))}
 
-    def after_closing(closed: Sequence[Gap]) -> Sequence[Problem]:
+    def problems_after_closing(closed: Sequence[Gap]) -> Sequence[Problem]:
         changed = {
             name: graph.with_gaps_closed(gap for gap in closed if gap.file == name) for name, graph in graphs.items()
         }
@@ -62,27 +65,33 @@ def group_by_cause(
 
     gaps = [gap for graph in graphs.values() for gap in _deletion_gaps(graph, previous)]
     gaps = sorted(gaps, key=lambda gap: not any(_touches(gap, problem) for problem in problems))[:_MAX_GAPS]
-    remaining = after_closing(gaps) if gaps else problems
+    remaining = problems_after_closing(gaps) if gaps else problems
     if guesses := list(islice(_guessed_gaps(graphs, remaining), _MAX_GAPS - len(gaps))):
         gaps += guesses
-        remaining = after_closing(gaps)
-    independent = set(map(_problem_key, remaining))
+        remaining = problems_after_closing(gaps)
+    keys_unrelated_to_gaps = set(map(_problem_key, remaining))
     errors = (
         problem for problem in remaining if problem.severity is Severity.ERROR and not isinstance(problem, StuckProblem)
     )
     if set(map(_problem_key, errors)) - set(map(_problem_key, problems)):
-        # Closing a gap brought a new error. Stuck paths are not searched for then, so their absence proves nothing.
+        # Closing a gap brought a new error. The search for paths on which an instance gets stuck is skipped after an
+        # error, so the absence of such problems proves nothing.
         stuck = (problem for problem in problems if isinstance(problem, StuckProblem))
-        independent |= {_problem_key(problem) for problem in stuck if not any(_touches(gap, problem) for gap in gaps)}
-    caused_by_gap = {gap: set(map(_problem_key, problems)) - independent for gap in gaps}
+        keys_unrelated_to_gaps |= {
+            _problem_key(problem) for problem in stuck if not any(_touches(gap, problem) for gap in gaps)
+        }
+    caused_by_gap = {gap: set(map(_problem_key, problems)) - keys_unrelated_to_gaps for gap in gaps}
     if len(gaps) > 1 and any(caused_by_gap.values()):
+        # Leave each gap open in turn, to see which problems it causes by itself.
         caused_by_gap = {
-            gap: set(map(_problem_key, after_closing([other for other in gaps if other is not gap]))) for gap in gaps
+            gap: set(map(_problem_key, problems_after_closing([other for other in gaps if other is not gap])))
+            for gap in gaps
         }
 
+    # A problem that no gap causes forms a group of its own, keyed by its position.
     problems_by_cause: dict[Gap | int, list[Problem]] = {}
     for number, problem in enumerate(problems):
-        cause = None if _problem_key(problem) in independent else _choose_cause(problem, caused_by_gap)
+        cause = None if _problem_key(problem) in keys_unrelated_to_gaps else _choose_cause(problem, caused_by_gap)
         problems_by_cause.setdefault(cause or number, []).append(problem)
     return [
         _build_group(key, grouped) if isinstance(key, Gap) else ProblemGroup(tuple(grouped))
@@ -109,6 +118,7 @@ def _deletion_gaps(graph: Graph, previous: Callable[[str], bytes | None]) -> Ite
     for process in graph.root.iterchildren("{*}process"):
         if (data := previous(process.get("id", ""))) and (old := _parse_graph(graph.file, data)):
             scopes = {xml.get("id") for xml in process.iter("{*}*")}
+            # `additions` holds (scope ID, XML) pairs. Only the gaps within this process count.
             yield from (gap for gap in find_deletion_gaps(old, graph) if gap.additions[0][0] in scopes)
 
 

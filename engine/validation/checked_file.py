@@ -82,7 +82,9 @@ def _check_processes(definitions: Definitions) -> list[Problem]:
     report = ProblemCollector(definitions.file)
     executable = executable_processes(definitions)
     checked = executable or definitions.processes
-    drawings = frozenset(process.id for process in definitions.processes) - {process.id for process in checked}
+    non_executable_ids = frozenset(process.id for process in definitions.processes) - {
+        process.id for process in checked
+    }
     if not definitions.processes:
         report.problems.append(c.NO_PROCESS.problem(file=definitions.file))
     elif not executable:
@@ -91,9 +93,9 @@ def _check_processes(definitions: Definitions) -> list[Problem]:
         for process in definitions.processes:
             if not process.executable:
                 report(c.POOL_NOT_EXECUTED, process, process=process.id)
-    refused: set[str] = set()
+    unsupported_ids: set[str] = set()
     for process in checked:
-        refused |= check_whitelist(process, report)
+        unsupported_ids |= check_whitelist(process, report)
         check_structure(process, report)
         check_gateways(process, definitions.unread, report)
         check_reachability(process, report)
@@ -103,7 +105,9 @@ def _check_processes(definitions: Definitions) -> list[Problem]:
         check_compensation(process, report)
         check_activities(process, report)
         check_expressions(process, report)
-    report.problems += check_unread(definitions.unread, definitions.file, drawings=drawings, refused=frozenset(refused))
+    report.problems += check_unread(
+        definitions.unread, definitions.file, drawings=non_executable_ids, refused=frozenset(unsupported_ids)
+    )
     return report.problems
 
 

@@ -1,4 +1,8 @@
-"""Checks compensation handlers, their associations and targets, and the cancel events of transactions."""
+"""Checks compensation handlers, their associations and targets, and the cancel events of transactions.
+
+Compensation undoes a completed activity. Its handler is either an activity that is associated with a compensation
+boundary event, or an event sub-process with a compensation start event.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +46,7 @@ def check_compensation(process: Process, report: ProblemCollector) -> None:
 
 
 def _check_host(host: Element, process: Process, report: ProblemCollector) -> None:
+    """Check that an activity has at most one compensation handler, and none if it is a handler itself."""
     boundaries = [process.elements[boundary] for boundary in host.boundary]
     compensations = [event for event in boundaries if _has_event(event, EventKind.COMPENSATE)]
     compensations += [
@@ -65,6 +70,7 @@ def _check_compensate(
         if len(element.handlers) > 1:
             report(c.COMPENSATION_DOUBLED, element, host=element.attached_to, count=len(element.handlers))
         if handler is None:
+            # A missing handler is an error only if an association points to an ID that the file lacks.
             report_missing = report if element.broken_association else report.warn
             report_missing(c.COMPENSATION_HANDLER, element, what="nothing")
         elif not handler.for_compensation or handler.scope != element.scope:

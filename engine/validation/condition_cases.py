@@ -1,4 +1,7 @@
-"""Finds a case that a set of conditions does not cover, by trying combinations of typical values.
+"""Finds a case that a set of FEEL conditions does not cover, by trying combinations of typical values.
+
+Validation uses this to warn about gateways at which no flow could be taken. A term is a non-constant operand of a
+condition, and a case assigns one value to each term.
 
 Comparisons with constants and between variables divide a variable's values into a few classes, so trying one value per
 class is as good as trying all. Any other operand, such as a function call or arithmetic, is treated as an independent
@@ -43,8 +46,10 @@ from engine.feel.values import FeelValueKind, Value, kind_of
 Choices = Mapping[str, frozenset[str]]
 """The possible text values of each variable for which they are known."""
 
+# An arbitrary fixed time, so that the result does not depend on the clock.
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _MAX_COMBINATIONS: Final = 500
+# Stands for any text that the conditions do not mention.
 OTHER_TEXT: Final = "something else"
 _EQUALITY_OPERATORS: Final = ("=", "!=")
 _TRUE: Final = Literal(value=True)
@@ -68,6 +73,7 @@ _UNKNOWN: Final = CoverageVerdict(covered=False)
 _COVERED: Final = CoverageVerdict(covered=True)
 
 
+# Raised when no representative values can be listed for a term, so that coverage stays unknown.
 class Undecided(Exception):
     """Values of these kinds cannot be gone through."""
 
@@ -91,15 +97,15 @@ def _try_all(closures: Sequence[Closure], terms: ConditionOperands) -> CoverageV
     values = terms.values()
     if math.prod(map(len, values.values())) > _MAX_COMBINATIONS:
         return _UNKNOWN
-    is_sure = True
+    is_coverage_proved = True
     for case in combinations(values):
         results = {closure(Evaluation(case, _NOW, dt.UTC, None)) for closure in closures}
         if True in results:
             continue
         if results == {False} and not terms.guessed:
             return CoverageVerdict(covered=False, missed=_describe_case(case, values, closures, terms))
-        is_sure = False
-    return _COVERED if is_sure else _UNKNOWN
+        is_coverage_proved = False
+    return _COVERED if is_coverage_proved else _UNKNOWN
 
 
 def _describe_case(
@@ -134,6 +140,7 @@ class _TermGroup:
 
     names: set[str] = field(default_factory=set)
     constants: list[Value] = field(default_factory=list)
+    # Whether a comparison depends on order, as `<` does, and not only on equality.
     ordered: bool = False
 
 
@@ -168,6 +175,7 @@ class ConditionOperands:
                 node = Between(*self._replace_compared((value, low, high), ordered=True))
             case In(value, tests):
                 node = In(self._replace_operand(value), tuple(self._replace_in_test(value, test) for test in tests))
+            # Any other expression is a Boolean term, as if it were compared with true.
             case _:
                 node = self._replace_compared((node, _TRUE), ordered=False)[0]
         return node
@@ -184,6 +192,7 @@ class ConditionOperands:
             case ListOf(items):
                 test = ListOf(tuple(self._replace_in_test(value, item) for item in items))
             case _:
+                # In a FEEL test, `?` stands for the tested value.
                 if "?" in free_names(test):
                     raise Undecided
                 test = self._replace_compared((value, test), ordered=False)[1]
@@ -253,8 +262,8 @@ def _representatives(group: _TermGroup) -> list[Value]:
         values = [*(OTHER_TEXT if number == 1 else f"{OTHER_TEXT} {number}" for number in distances), *constants]
     elif kind is FeelValueKind.NUMBER:
         numbers = constants or [0]
-        finest = min(0, *(int(Decimal(number).as_tuple().exponent) for number in numbers))
-        step = Decimal(1).scaleb(finest) if finest else 1
+        finest_exponent = min(0, *(int(Decimal(number).as_tuple().exponent) for number in numbers))
+        step = Decimal(1).scaleb(finest_exponent) if finest_exponent else 1
         values = [
             *numbers,
             *(number + sign * distance * step for number in numbers for distance in distances for sign in (1, -1)),
@@ -278,6 +287,7 @@ def _neighbours(kind: FeelValueKind, constants: Sequence[Value], distances: rang
 
 
 def _bases(node: Node) -> Iterator[Node]:
+    """Yield the expressions that a member access is based on: `a.b` and `a` for `a.b.c`."""
     while isinstance(node, Path):
         node = node.base
         yield node

@@ -1,4 +1,8 @@
-"""Finds parallel joins that can never fire, because an incoming flow is unreachable or an alternative."""
+"""Finds parallel joins that can never fire.
+
+A join waits for a token on every incoming flow. It never fires if one of those flows is unreachable, or if two of them
+are alternative branches of one decision.
+"""
 
 from __future__ import annotations
 

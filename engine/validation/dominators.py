@@ -38,7 +38,8 @@ class Alternatives:
                     chosen.setdefault(self._process.flows[node[5:]].source, {}).setdefault(node, flow_id)
                 node = self._dominator.get(node)
         for decision, flows in chosen.items():
-            if len(flows) > 1 and len(self._process.elements[decision].incoming) < 2:  # noqa: PLR2004 - met once
+            # passed once
+            if len(flows) > 1 and len(self._process.elements[decision].incoming) < 2:  # noqa: PLR2004
                 return list(flows.values())
         return []
 

@@ -1,4 +1,8 @@
-"""Checks the triggers of events: messages and their keys, signals, error and escalation codes, timers."""
+"""Checks the triggers of events: messages and their keys, signals, error and escalation codes, timers.
+
+A message's correlation key selects the running instance that receives it. A handler is a catching event, such as a
+boundary event or the start event of an event sub-process. An event with `work` gives a job to a worker.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ _COMBINABLE_THROWS: Final = frozenset(
     {EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR, EventKind.TERMINATE}
     | {EventKind.COMPENSATE, EventKind.CANCEL}
 )
+# The kinds of event that carry a code, and how problem messages name them.
 _CODED: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalation"}
 
 
@@ -80,10 +85,14 @@ def _check_entry(
 
 
 def _check_conversations(process: Process, report: ProblemCollector) -> None:
-    """Report starts whose messages share a correlation key; only the first would start an instance (13.2)."""
+    """Report starts whose messages share a correlation key.
+
+    Only the first of these messages would start an instance (BPMN 2.0.2, 13.2).
+    """
     start_by_key: dict[str, str] = {}
     for element in triggered_starts(process):
         start_id = (entry_gateway(element, process) or element).id
+        # `keeps` holds the mappings that store a message's correlation key in a variable.
         for key in (mapping.target for mapping in element.keeps):
             other = start_by_key.setdefault(key, start_id)
             if other != start_id:

@@ -60,6 +60,7 @@ def _is_name(text: str) -> bool:
         return False
     if not (text[0].isalpha() or text[0] in "_?"):
         return False
+    # The categories Mn and Mc are combining marks, such as Thai vowel signs and tone marks.
     return all(
         character.isalnum() or character in "_ -'" or unicodedata.category(character) in ("Mn", "Mc")
         for character in text[1:]
@@ -71,6 +72,7 @@ def _check_expression(setting: ExpressionSetting, owner: Element | SequenceFlow,
     if expression is None:
         return
     text = expression.text.strip()
+    # `language` is set only for an unsupported language, and `written` holds the original of a translated text.
     if expression.language:
         report(c.FOREIGN_LANGUAGE, owner, place=setting.name, language=expression.language, text=text)
     elif not text:

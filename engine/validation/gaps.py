@@ -1,4 +1,8 @@
-"""Finds the gaps that deleted flows and nodes leave in a diagram, and closes them in a copy for `causes.py`."""
+"""Finds the gaps that deleted flows and nodes leave in a diagram, and closes them in a copy.
+
+`causes.py` validates the copy to learn which problems a gap causes. Gaps are found by comparing the diagram with its
+previous version, or are guessed from the positions of disconnected shapes. A `key` is an element ID.
+"""
 
 from __future__ import annotations
 
@@ -114,23 +118,33 @@ def find_deletion_gaps(old: Graph, new: Graph) -> Iterator[Gap]:
 
 def guess_gaps(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str]) -> Iterator[Gap]:
     """Yield a flow into each part that is cut off, from the nearest dead end, or else from the nearest other node."""
-    tails = set(dead_ends) & graph.elements.keys()
-    heads = set(cut_off) & graph.elements.keys()
-    heads = {key for key in heads if graph.scope(key) in graph.elements and graph.scope(key) not in heads}
+    dead_end_ids = set(dead_ends) & graph.elements.keys()
+    cut_off_ids = set(cut_off) & graph.elements.keys()
+    cut_off_ids = {
+        key for key in cut_off_ids if graph.scope(key) in graph.elements and graph.scope(key) not in cut_off_ids
+    }
     centres = _centres(graph)
-    reachable = {key: graph.reached(key) for key in heads}
-    while heads:
-        first = max(sorted(heads), key=lambda key: len(reachable[key]))
-        part = reachable[first]
-        scope = graph.scope(first)
-        entries = [key for key in heads if reachable[key] == part]  # several, if the part begins with a loop
-        outside = {key for pair in graph.flows.values() for key in pair} | tails
-        outside = {key for key in outside if graph.scope(key) == scope and (key not in part or key in tails)}
-        if part == {first} and first in tails:
+    reachable = {key: graph.reached(key) for key in cut_off_ids}
+    while cut_off_ids:
+        # Connect the largest disconnected part first, because it may contain others.
+        largest_head = max(sorted(cut_off_ids), key=lambda key: len(reachable[key]))
+        part = reachable[largest_head]
+        scope = graph.scope(largest_head)
+        entries = [key for key in cut_off_ids if reachable[key] == part]  # several, if the part begins with a loop
+        candidate_sources = {key for pair in graph.flows.values() for key in pair} | dead_end_ids
+        candidate_sources = {
+            key for key in candidate_sources if graph.scope(key) == scope and (key not in part or key in dead_end_ids)
+        }
+        if part == {largest_head} and largest_head in dead_end_ids:
             sources = part  # a shape with no flow at all is one gap, which a flow to itself closes
         else:
-            sources = (outside & tails) - part or outside & tails or {key for key in outside if graph.after[key]}
-        heads -= part
+            # Prefer a dead end outside the part, then any dead end, then any node that has a successor.
+            sources = (
+                (candidate_sources & dead_end_ids) - part
+                or candidate_sources & dead_end_ids
+                or {key for key in candidate_sources if graph.after[key]}
+            )
+        cut_off_ids -= part
         if sources:
             _distance, source, target = min(
                 (math.dist(centres[source_id], centres[entry_id]), source_id, entry_id)
@@ -138,8 +152,8 @@ def guess_gaps(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str
                 for entry_id in entries
             )
             flow = etree.Element(_FLOW, id=f"gap_before_{target}", sourceRef=source, targetRef=target)
-            before = (source,) if source in tails else ()
-            tails.discard(source)
+            before = (source,) if source in dead_end_ids else ()
+            dead_end_ids.discard(source)
             yield Gap(graph.file, before, (target,), ((scope, flow),), is_guess=True)
 
 

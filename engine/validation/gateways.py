@@ -18,6 +18,7 @@ _DIRECTION: Final = "gatewayDirection"
 
 def check_gateways(process: Process, unread: Iterable[Unread], report: ProblemCollector) -> None:
     """Warn of gateways with one flow in and one out, and of directions that the flows contradict."""
+    # The model has no field for the direction, so it comes from the attributes that the parser left unread.
     directions = {item.element_id: item.value for item in unread if item.attribute == _DIRECTION}
     for element in process.elements.values():
         if element.kind not in GATEWAYS:

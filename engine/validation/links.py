@@ -14,6 +14,7 @@ def check_links(process: Process, report: ProblemCollector) -> None:
     unmatched_throws = [process.elements[throw] for throw, targets in ends.items() if not targets]
     reported_at_throw = {(throw.scope, link_name(throw)) for throw in unmatched_throws}
     catch_ids_by_event = {throw: [element.id for element in targets] for throw, targets in ends.items()}
+    # Give each catch event the longest list of targets that it appears in. All but the first are duplicates.
     for ids in list(catch_ids_by_event.values()):
         for catch in ids:
             catch_ids_by_event[catch] = max(catch_ids_by_event.get(catch, []), ids, key=len)

@@ -49,6 +49,11 @@ def _check_results(element: Element, settings: MultiInstance | AdHoc, report: Pr
 
 
 def _check_behavior(element: Element, loop: MultiInstance, report: ProblemCollector) -> None:
+    """Check the events that a multi-instance activity throws when its iterations complete.
+
+    In BPMN, the behavior "All" throws nothing, "One" throws after the first iteration, "None" after every iteration,
+    and "Complex" when a condition holds.
+    """
     events = list(_behavior_events(loop))
     if loop.behavior != "All" and not events:
         report(c.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)

@@ -12,15 +12,15 @@ _SENDING = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVEN
 
 
 def check_messages(
-    executed: Iterable[tuple[Definitions, Process]], sent_elsewhere: frozenset[str]
+    executable: Iterable[tuple[Definitions, Process]], sent_elsewhere: frozenset[str]
 ) -> Iterator[Problem]:
     """Warn once of each message that is waited for and that no process of the bundle sends."""
-    executed = tuple(executed)
-    sent = sent_elsewhere.union(*(sent_by(process) for _, process in executed))
+    executable = tuple(executable)
+    sent = sent_elsewhere.union(*(sent_by(process) for _, process in executable))
     if None in sent:  # a computed name could be any message
         return
     seen: set[str] = set()
-    for definitions, process in executed:
+    for definitions, process in executable:
         for element, message in _awaited_messages(process):
             name = message.name.text.strip()
             if message.name.is_feel or not name or name in sent or name in seen:

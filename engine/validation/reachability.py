@@ -43,7 +43,7 @@ def reached_elements(process: Process, *, joins_wait: bool) -> set[str]:
     links = link_targets(process)
     arrived: Counter[str] = Counter()
 
-    def following(element_id: str) -> Iterator[str]:
+    def successors(element_id: str) -> Iterator[str]:
         element = process.elements[element_id]
         yield from element.boundary
         yield from entries_of(process, element_id)
@@ -56,7 +56,7 @@ def reached_elements(process: Process, *, joins_wait: bool) -> set[str]:
             if not is_join or arrived[target.id] == len(target.incoming):
                 yield target.id
 
-    return set(walk_from(entries_of(process, process.id), following))
+    return set(walk_from(entries_of(process, process.id), successors))
 
 
 def _check_ends(process: Process, reached: set[str], report: ProblemCollector) -> None:

@@ -1,4 +1,8 @@
-"""Checks how elements are connected: starts, ends, boundaries, scopes, conditions and default flows."""
+"""Checks how elements are connected: starts, ends, boundaries, scopes, conditions and default flows.
+
+A scope is a process or a sub-process. A plain start event has no trigger, and an implicit start is an element that
+begins with its scope because no flow leads to it.
+"""
 
 from __future__ import annotations
 
@@ -90,6 +94,7 @@ def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Pro
         elif element.kind in (ElementKind.START_EVENT, ElementKind.END_EVENT):
             report(c.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
+        # No activity can be chosen. That is an error if it leaves connected steps unreachable.
         skips_steps = any(element.incoming for element in elements)
         if skips_steps:
             report(c.AD_HOC_EMPTY, sub_process)

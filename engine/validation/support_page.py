@@ -1,4 +1,7 @@
-"""Generates `docs/engine/bpmn-support.md` from the whitelist of supported BPMN features."""
+"""Generates `docs/engine/bpmn-support.md` from the whitelist of supported BPMN features.
+
+The whitelist maps each feature to the validation rule that rejects it, or to None if the engine executes it.
+"""
 
 from __future__ import annotations
 
@@ -134,6 +137,7 @@ def _lines() -> Iterator[str]:
     yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
     yield "\n## Events\n\nSupported event types depend on the position. `none` is an event without a trigger.\n"
     for name, positions in _POSITION_GROUPS:
+        # The unpacking fails if the positions of one group do not support the same events.
         (executed,) = {
             tuple(event.value for event in EventKind if EVENTS_AT[event, position] is None) for position in positions
         }
@@ -161,6 +165,7 @@ def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
 
 
 def _row(cells: Sequence[str]) -> str:
+    # chr(92) is a backslash, which escapes a pipe inside a cell.
     return f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in cells)} |"
 
 

@@ -22,9 +22,11 @@ _DURATION: Final = re.compile(
 _CRON: Final = re.compile(r"@[a-z]+|[A-Za-z\d*/,?#-]+(?:\s+[A-Za-z\d*/,?#-]+){4,6}", re.ASCII)
 _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
+# A date without a time: 2026-10-01, @"2026-10-01" or date("2026-10-01").
 _DAY: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
 _WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
 _MAX_LENGTH: Final = 200  # characters
+# For the groups of `_DURATION`: years, months, weeks, days, hours, minutes and seconds.
 _DAYS_PER_UNIT: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
 _MAX_DAYS: Final = 366 * 1000  # longer durations risk overflowing date arithmetic
 
@@ -134,6 +136,7 @@ def check_same_day(element: Element, process: Process, report: ProblemCollector)
     """Report a timer that may fire at the start of the day at whose end its task is due."""
     host = process.elements.get(element.attached_to or "")
     due = None if host is None or host.user_task is None else host.user_task.due_date
+    # A timer with `saanphaen:at="due"` follows the task's due time, so it cannot fire too early.
     if host is None or due is None or element.properties.get("saanphaen:at") == "due":
         return
     for timer in (definition.timer for definition in element.events):
@@ -154,6 +157,7 @@ def _is_same_day(timer: Expression, due: Expression) -> bool:
 
 
 def _unknown_zone(text: str) -> str | None:
+    """Return the name of a time zone in brackets, as in `[Asia/Bangkok]`, if no such zone exists."""
     for part in split_interval(text) if len(text) <= _MAX_LENGTH else ():
         try:
             if part.endswith("]") and is_moment(part.partition("[")[0]):
@@ -168,7 +172,7 @@ def _check_text(kind: TimerKind, value: Expression, element: Element, report: Pr
     if value.is_feel or "${" in text or "#{" in text:
         return
     if _SYNTAX_CHECKS[kind](text):
-        # its zone also applies to the end
+        # Only the first date needs a time zone, because that zone also applies to the end of an interval.
         moment = next((part for part in split_interval(text) if is_moment(part)), None)
         if moment is not None and read_moment(moment).tzinfo is None:
             report(c.TIMER_WITHOUT_ZONE, element, value=moment)

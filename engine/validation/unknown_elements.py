@@ -1,4 +1,8 @@
-"""Classifies the XML that the reader left unread. Anything not listed as harmless is a problem."""
+"""Classifies the XML that the BPMN reader left unread. Anything not listed as harmless is a problem.
+
+An `Unread` is an element or attribute that the model cannot represent. Its `owner` is the tag of its parent, and
+`inside` is the tag of a flow node or sequence flow that is nested in it.
+"""
 
 from __future__ import annotations
 
@@ -229,8 +233,7 @@ def check_unread(
 ) -> Iterator[Problem]:
     """Yield a problem for each unread element or attribute that matters.
 
-    Non-executable processes (`drawings`) and elements that the whitelist rejected (`refused`) have already been
-    reported.
+    Non-executable processes and the unsupported elements that the whitelist rejected have already been reported.
     """
     reported_tags: set[str] = set()
     unread = tuple(unread)
@@ -247,6 +250,7 @@ def check_unread(
             continue  # the code that receives this field is already rejected
         if entry.process in drawings and entry.process:
             continue
+        # Even a harmless element is rejected if it hides a flow node, which would never be executed.
         rule = violated_rule(entry) or (c.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None)
         if rule is None or (entry.element_id in refused and rule in (c.NOT_EXECUTED, c.MISPLACED_SETTING)):
             continue

@@ -29,7 +29,7 @@ class EventPosition(StrEnum):
 
 
 KINDS: Final[Mapping[ElementKind, Rule | None]] = {
-    **dict.fromkeys(EVENTS),  # events are checked against EVENTS_AT
+    **dict.fromkeys(EVENTS),  # events are checked by position below
     ElementKind.TASK: None,
     ElementKind.USER_TASK: None,
     ElementKind.MANUAL_TASK: None,
@@ -50,13 +50,15 @@ KINDS: Final[Mapping[ElementKind, Rule | None]] = {
 }
 """The rule that rejects each kind of element, or None if the engine executes it."""
 
+# the engine executes the event there
 _YES: Final = None
 _NOT: Final = c.EVENT_POSITION  # the standard has no such event there
+# a sub-process must begin with a plain start event
 _SUB: Final = c.SUB_PROCESS_START
 
 
 _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {
-    #                       start sub-start event-sub non-int. catch throw end  boundary non-interrupting
+    # The columns are the members of `EventPosition`, in order.
     EventKind.NONE: (_YES, _YES, _NOT, _NOT, _NOT, _YES, _YES, _NOT, _NOT),
     EventKind.MESSAGE: (_YES, _SUB, _YES, _YES, _YES, _YES, _YES, _YES, _YES),
     EventKind.TIMER: (_YES, _SUB, _YES, _YES, _YES, _NOT, _NOT, _YES, _YES),
@@ -79,11 +81,13 @@ EVENTS_AT: Final[Mapping[tuple[EventKind, EventPosition], Rule | None]] = {
 
 @dataclass(frozen=True, slots=True)
 class Marker:
-    """A mark on an element that changes what it does."""
+    """A BPMN marker or attribute that changes how an element runs, such as a loop marker."""
 
     name: str
     applies: Callable[[Element], bool]
+    # The rule that rejects the marker, or None if the engine executes it.
     rule: Rule | None
+    # Returns the values for the placeholders in the rule's message.
     facts: Callable[[Element], Mapping[str, object]] = lambda _: {}
 
 

@@ -1,4 +1,8 @@
-"""Validation rules for the content of a bundle and the references between its files."""
+"""Validation rules for the content of a bundle and the references between its files.
+
+A bundle is the set of files that are deployed together. A `Rule` has a code, a message template, advice on how to fix
+the problem, and a severity, which is an error by default. `clause` is the relevant section of the BPMN 2.0.2 standard.
+"""
 
 from __future__ import annotations
 

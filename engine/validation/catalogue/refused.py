@@ -1,4 +1,8 @@
-"""Validation rules for elements and settings that this engine does not execute."""
+"""Validation rules for elements and settings that this engine does not execute.
+
+A `Rule` has a code, a message template, advice on how to fix the problem, and a severity, which is an error by default.
+`clause` is the relevant section of the BPMN 2.0.2 standard.
+"""
 
 from __future__ import annotations
 

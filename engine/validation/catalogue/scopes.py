@@ -1,4 +1,9 @@
-"""Validation rules for event sub-processes, links, conditions, compensation and transactions."""
+"""Validation rules for event sub-processes, links, conditions, compensation and transactions.
+
+A `Rule` has a code, a message template, advice on how to fix the problem, and a severity, which is an error by default.
+`clause` is the relevant section of the BPMN 2.0.2 standard. `only_warns` describes the case in which an error is
+reported as a warning.
+"""
 
 from __future__ import annotations
 

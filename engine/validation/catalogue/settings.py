@@ -1,4 +1,11 @@
-"""Validation rules for the settings that events, expressions and tasks require."""
+"""Validation rules for the settings that events, expressions and tasks require.
+
+A `Rule` has a code, a message template, advice on how to fix the problem, and a severity, which is an error by default.
+`clause` is the relevant section of the BPMN 2.0.2 standard.
+
+In the messages, a "run" of a process is an instance, and a "work type" is the task type that selects a handler or an
+external worker.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Validation rules for how elements and flows are connected, and which elements tokens can reach."""
+"""Validation rules for how elements and flows are connected, and which elements tokens can reach.
+
+A `Rule` has a code, a message template, advice on how to fix the problem, and a severity, which is an error by default.
+`clause` is the relevant section of the BPMN 2.0.2 standard. `only_warns` describes the case in which an error is
+reported as a warning. In the messages, a "run" is a process instance.
+"""
 
 from __future__ import annotations
 

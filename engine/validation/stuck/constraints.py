@@ -1,4 +1,10 @@
-"""Decides whether the conditions that a path has passed can all hold together."""
+"""Decides whether the conditions that a path has passed can all hold together.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. A symbol stands for
+a value that is known only at run time, and a constraint is a FEEL condition over symbols. The solver tries
+representative values for each operand (term) of the constraints. It prefers "expected" values, which a form or the
+diagram shows to be realistic.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +30,7 @@ _MAX_CASES: Final = 256
 
 @dataclass(frozen=True, slots=True)
 class Solution:
-    """An example in which all constraints hold."""
+    """An example in which all constraints hold. An empty `Solution()` means that the solver could not decide."""
 
     certain: bool = False  #: False if the constraints may exclude each other in a way that the solver cannot see.
     expected: bool = False  #: Whether a form or the diagram shows that the example's values occur.
@@ -36,6 +42,7 @@ def related_constraints(constraints: Collection[Node], expressions: Iterable[Nod
     if not constraints:
         return frozenset()
     symbols = {symbol for node in expressions for symbol in symbols_in(node)}
+    # Constraints on the current time are always included.
     connected = {constraint for constraint in constraints if reads_clock(constraint)}
     while True:
         additions = [
@@ -64,12 +71,14 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
     tests = [compile_tree(terms.replace_terms(constraint)) for constraint in constraints]
     values = terms.values()
     nodes: dict[str, Node] = {}
-    expected: dict[str, list[Value]] = {}
+    expected_values: dict[str, list[Value]] = {}
     for name, node, constants, ordered in terms.compared():
         if isinstance(node, Symbol) and node.required:
             values[name] = [value for value in values[name] if value not in (None, "")]
         nodes[name] = node
-        expected[name] = [value for value in values[name] if _is_expected(node, value, constants, ordered=ordered)]
+        expected_values[name] = [
+            value for value in values[name] if _is_expected(node, value, constants, ordered=ordered)
+        ]
     if math.prod(map(len, values.values())) > _MAX_CASES:
         return Solution()
 
@@ -83,17 +92,19 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
             None,
         )
 
-    expected_cases = list(combinations(expected))
+    expected_cases = list(combinations(expected_values))
     case = first_satisfying(expected_cases) or first_satisfying(combinations(values))
     if case is None:
         return None
     # "Not a" at one gateway and "not b" at another need a third value, which may not exist.
-    invented = case not in expected_cases and all(
+    needs_unproven_value = case not in expected_cases and all(
         any(test(Evaluation(other, ANY_TIME, dt.UTC, None)) is True for other in expected_cases) for test in tests
     )
     example = tuple((nodes[name], value) for name, value in case.items())
     return Solution(
-        certain=not invented and _are_independent(nodes.values()), expected=case in expected_cases, example=example
+        certain=not needs_unproven_value and _are_independent(nodes.values()),
+        expected=case in expected_cases,
+        example=example,
     )
 
 
@@ -104,12 +115,14 @@ def _is_expected(term: Node, value: Value, constants: Sequence[Value], *, ordere
         return False
     if isinstance(value, bool) or value in non_null or not non_null:
         return True
+    # A user can type any value into a form, but negative numbers are not considered realistic.
     if isinstance(term, Symbol) and term.origin is SymbolOrigin.TYPED:
         return not isinstance(value, int | Decimal) or value >= 0
     return ordered and bool(min(non_null) <= value <= max(non_null))
 
 
 def _are_independent(terms: Collection[Node]) -> bool:
+    """Return whether each term can take its value regardless of the other terms."""
     if any(symbol.origin is SymbolOrigin.UNKNOWN for term in terms for symbol in symbols_in(term)):
         return False
     return not any(_may_depend(term, other) for term, other in permutations(terms, 2))

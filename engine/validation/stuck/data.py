@@ -1,4 +1,9 @@
-"""Tracks the symbolic values of the variables on one path, and branches them on conditions."""
+"""Tracks the symbolic values of the variables on one path, and branches them on conditions.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. A symbol stands for
+a value that is known only at run time, and a constraint is a condition that is assumed to hold for symbols. A presumed
+symbol has a known value, unless start data or a handler overwrites it.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +23,7 @@ from engine.validation.stuck.symbols import (
     variables_in,
 )
 
+# The symbol of a form field, and the option that the user is assumed to pick.
 ChosenOption = tuple[Symbol, object]
 
 
@@ -89,7 +95,11 @@ class Branch:
 def branches(
     data: PathData, conditions: Sequence[Node], *, first_only: bool = True, total: bool = True
 ) -> Iterator[Branch]:
-    """Yield the possible results of conditions. `total` says that the process continues if none of them holds."""
+    """Yield the possible results of testing conditions in order.
+
+    With `first_only`, testing stops at the first true condition. `has_default` says that the process continues if none
+    of them holds.
+    """
     symbols = {symbol for condition in conditions for symbol in symbols_in(data.value(condition))}
     presumed = [symbol for symbol in symbols if symbol.origin is SymbolOrigin.PRESUMED]
     presumed_data = data
@@ -161,12 +171,12 @@ def _apply_assumptions(branch: Branch, *, first_only: bool) -> Branch:
         earlier = related_constraints(data.constraints, [constraint])
         solution = solve(earlier | {constraint})
         # A flow that the author drew is assumed to be possible, unless the path so far constrains its data.
-        is_free = (
+        is_unconstrained = (
             first_only
             and not earlier
             and all(symbol.origin is not SymbolOrigin.UNKNOWN for symbol in symbols_in(constraint))
         )
-        if not (is_free or (solution and solution.certain)):
+        if not (is_unconstrained or (solution and solution.certain)):
             data = data.uncertain()
         data = data.constrained(constraint)
     return replace(branch, data=data)

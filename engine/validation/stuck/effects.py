@@ -1,4 +1,12 @@
-"""How a step changes the variables: its input mappings, its form or other results, and its output mappings."""
+"""Simulates how a step changes the variables through its input mappings, results and output mappings.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. Values are
+expressions over symbols, which stand for values that are known only at run time. A step can have several possible
+results (variants).
+
+A variable is relevant if any condition depends on it, and live if a later condition still does. An outcome is the
+choice with which a user completes a task, such as approve or return. An uncertain path may be impossible in reality.
+"""
 
 from __future__ import annotations
 
@@ -106,14 +114,15 @@ class StepEffects:
         """Apply the step's results and output mappings, and close its scope."""
         if step.keeps_data:
             return [data]
+        # Variables that the called process never set get the caller's values back.
         if step.called:
-            unset = self.initial(step.called)
+            initial_values = self.initial(step.called)
             current = dict(data.variables)
             data = data.updated(
                 {
                     name: value
                     for name, value in _saved_outer_variables(step, data).items()
-                    if current.get(name) in (None, unset.get(name))
+                    if current.get(name) in (None, initial_values.get(name))
                 }
             )
         elif not completed:
@@ -123,6 +132,7 @@ class StepEffects:
         variants = [
             _close_scope(step, variant, {root_of(target) for target, _value in step.outputs}) for variant in variants
         ]
+        # Iterations are not simulated, so what they compute is unknown. A loop's form answers stay valid.
         if step.element.multi_instance or step.element.standard_loop or step.element.ad_hoc:
             answers = () if step.element.ad_hoc else step.graph.answers
             variants = [with_unknown_values(variant, step.writes_inside.difference(answers)) for variant in variants]
@@ -154,6 +164,7 @@ class StepEffects:
         return self._assign_all(step, [data], hidden)
 
     def _assign_all(self, step: Step, variants: list[PathData], assignments: Sequence[Assignment]) -> list[PathData]:
+        """Apply the relevant assignments in order, splitting a variant for each value that one can have."""
         for target, expression in assignments:
             if root_of(target) in self._relevant:
                 results = islice(
@@ -164,6 +175,7 @@ class StepEffects:
         return variants
 
     def _assign(self, step: Step, data: PathData, assignment: Assignment, value: Node) -> PathData:
+        """Set a variable or one of its members. It becomes unknown if its values are too many or too large."""
         target, expression = assignment
         name, *members = (part.strip() for part in target.split("."))
         if name in variables_in(expression) and value not in (seen := self._values[step, target]):
@@ -184,8 +196,10 @@ def _initial_value(graph: Graph, name: str, declared: Node) -> Node:
     if not isinstance(declared, Literal):
         return Symbol(name, SymbolOrigin.UNKNOWN)
     starts = (graph.steps[start] for start in entries_of(graph.process, graph.process.id))
-    early = walk_from(starts, lambda step: () if name in step.tested else (*step.targets, *step.boundaries))
-    if any(name in inner.outcomes for step in early for inner in step.inside):
+    steps_before_first_test = walk_from(
+        starts, lambda step: () if name in step.tested else (*step.targets, *step.boundaries)
+    )
+    if any(name in inner.outcomes for step in steps_before_first_test for inner in step.inside):
         return declared
     return Symbol(name, SymbolOrigin.PRESUMED, presumed=declared)
 

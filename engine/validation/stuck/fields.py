@@ -1,4 +1,9 @@
-"""Reads from a form which values a person can submit."""
+"""Reads from a form-js schema which values a user can submit.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. Each field becomes a
+symbol, which stands for the submitted value. The "outcome" field holds the choice with which the user completes the
+task, such as approve or return.
+"""
 
 from __future__ import annotations
 
@@ -50,10 +55,12 @@ def _section(component: Mapping[str, Any], name: str) -> Mapping[str, Any]:
 
 
 def _is_read_only(component: Mapping[str, Any]) -> bool:
+    # `shown` marks a field that only displays a value.
     return True in (component.get("disabled"), component.get("readonly"), _section(component, "saanphaen").get("shown"))
 
 
 def _field_symbol(component: Mapping[str, Any], key: str, writer: str) -> Symbol:
+    """Return the symbol of a field, with the `(value, label)` pairs of its options if they are fixed."""
     kind = component.get("type")
     rules = _section(component, "validate")
     required = bool(rules.get("required"))

@@ -1,4 +1,8 @@
-"""Turns the faults that the search finds into validation problems with a path."""
+"""Turns the faults that `StateSpaceSearch` finds into validation problems with a path.
+
+The search simulates a process. A fault is the reason why a token cannot continue, and the visits are the steps that led
+there. A fault is reported only if its path is certainly possible, or if the flows alone prove it.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +46,7 @@ def find_stuck(source: ProcessSource) -> tuple[StuckFinding, ...]:
     except RecursionError:  # Forms, expressions or calls are nested too deeply to prove anything.
         return ()
     findings: dict[Fault, StuckFinding] = {}
+    # Certain paths come first, and among those the shortest, because each fault is reported once.
     for move in sorted(ends, key=lambda move: (not move.state.data.certain, len(move.visits))):
         fault = move.end
         if isinstance(fault, Fault) and fault not in findings and (move.state.data.certain or _is_structural(fault)):
@@ -68,6 +73,7 @@ def _facts(fault: Fault) -> dict[str, str]:
 
 
 def _is_structural(fault: Fault) -> bool:
+    """Return whether the fault is a join that can never fire, whatever the data is."""
     return fault.rule is JOIN_NEVER_FIRES and fault.step.never_joins
 
 
@@ -88,12 +94,12 @@ def _visits_leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
 def _describe_path(visits: Sequence[Visit]) -> list[PathStep]:
     """Describe visits. The search picks an answer when a gateway reads it, but the path shows it at its form."""
     path: list[PathStep] = []
-    latest: dict[str, int] = {}
+    position_by_step: dict[str, int] = {}
     for visit in visits:
         step = visit.step
         element = visit.step.element
-        if visit.flows or step.key not in latest:
-            latest[step.key] = len(path)
+        if visit.flows or step.key not in position_by_step:
+            position_by_step[step.key] = len(path)
         process_id = step.graph.process.id
         path.append(
             PathStep(
@@ -101,7 +107,7 @@ def _describe_path(visits: Sequence[Visit]) -> list[PathStep]:
             )
         )
         for symbol, value in visit.answers:
-            position = latest.get(symbol.writer, -1)
+            position = position_by_step.get(symbol.writer, -1)
             label = next((label for option, label in symbol.options if option == value), "")
             answer = PathAnswer(symbol.name, value, "" if symbol.is_outcome else symbol.label, label)
             path[position] = replace(path[position], answers=(*path[position].answers, answer))

@@ -1,4 +1,8 @@
-"""Finds the variables that can still affect a token's path. The search forgets all others, so that states merge."""
+"""Finds the variables that can still affect a token's path.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. These variables are
+called live. The search forgets all others, so that more states are equal and need to be explored only once.
+"""
 
 from __future__ import annotations
 
@@ -15,14 +19,14 @@ class Liveness:
 
     def __init__(self, graphs: Iterable[Graph]) -> None:
         steps = [step for graph in graphs for step in graph.steps.values()]
-        sources: defaultdict[str, set[str]] = defaultdict(set)
+        dependencies: defaultdict[str, set[str]] = defaultdict(set)
         for step in steps:
             for target, value in (*step.inputs, *step.results, *step.outputs):
-                sources[root_of(target)] |= variables_in(value)
+                dependencies[root_of(target)] |= variables_in(value)
             for field in step.fields:
-                sources[field.symbol.name].update(*map(variables_in, field.hidden_if))
+                dependencies[field.symbol.name].update(*map(variables_in, field.hidden_if))
         #: The variables that any condition depends on.
-        self.relevant = frozenset(walk_from((name for step in steps for name in step.tested), sources.__getitem__))
+        self.relevant = frozenset(walk_from((name for step in steps for name in step.tested), dependencies.__getitem__))
         #: The live variables when a token arrives at each step.
         self.before = {step: self._reads(step) - _returned_variables(step) for step in steps}
         self._propagate(steps)
@@ -32,6 +36,7 @@ class Liveness:
         return self._reads(step).union(*(self.before[after] for after in (*step.targets, *step.boundaries)))
 
     def _reads(self, step: Step) -> set[str]:
+        """Return the relevant variables whose earlier values a step reads."""
         names: set[str] = set()
         for target, value in (*step.results, *(() if step.has_undeclared_results else step.outputs)):
             if root_of(target) in self.relevant:
@@ -45,6 +50,7 @@ class Liveness:
         """Propagate live variables backwards along the flows until nothing changes."""
         predecessors: defaultdict[Step, list[tuple[Step, frozenset[str]]]] = defaultdict(list)
         for step in steps:
+            # These writes do not replace the whole earlier value, so the variable stays live.
             partly_written = {root_of(target) for target, _value in (*step.results, *step.outputs) if "." in target}
             partly_written.update(field.symbol.name for field in step.fields if field.hidden_if)
             partly_written.update(root_of(target) for target, _value in step.inputs)

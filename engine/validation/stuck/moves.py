@@ -1,4 +1,12 @@
-"""The moves that are possible in a state of one scope."""
+"""Generates the moves that are possible in a state of one scope (a process or sub-process).
+
+This module is part of the search that simulates a process to find where an instance can get stuck. A state is the
+positions of the tokens plus the symbolic data. A move advances one token and records the steps that it visits. A fault
+is the reason why a token cannot continue. Data is marked as uncertain when the path may be impossible in reality.
+
+A token has a `flow` only while it waits at a join. Steps are ranked by how they wait: 0 runs at once, 1 waits for a
+person or event, and 2 may wait for another token. A step's `body` is the content of its sub-process or called process.
+"""
 
 from __future__ import annotations
 
@@ -69,9 +77,10 @@ class ProcessScope:
         steps = self.graph.steps
         movable = self.movable(state)
         joins = [steps[name] for name in dict.fromkeys(token.at for token in state.tokens if token.flow)]
+        # Joins are considered only when no token can move without waiting.
         for join in () if movable and not steps[movable[0].at].delay else joins:
-            if (rest := tokens_after_join(join, state.tokens)) is not None:
-                yield from departures(join, state._replace(tokens=rest))
+            if (remaining_tokens := tokens_after_join(join, state.tokens)) is not None:
+                yield from departures(join, state._replace(tokens=remaining_tokens))
                 return
             if movable and is_dead(join, state.tokens, self.triggers):
                 fault = dead_join(self.graph, [token for token in state.tokens if token.at == join.id])
@@ -120,9 +129,9 @@ class ProcessScope:
 
     def _resolve_blocked_joins(self, state: State, joins: Sequence[Step]) -> Iterator[Move]:
         """Let an inclusive join continue if it waits only for other joins. Without one, the scope is stuck."""
-        lenient = [join for join in joins if join.element.kind is not ElementKind.PARALLEL_GATEWAY]
-        if lenient:
-            join = min(lenient, key=self.graph.children(self.id).index)
+        inclusive_joins = [join for join in joins if join.element.kind is not ElementKind.PARALLEL_GATEWAY]
+        if inclusive_joins:
+            join = min(inclusive_joins, key=self.graph.children(self.id).index)
             rest = without_tokens(state.tokens, {token for token in state.tokens if token.at == join.id})
             yield from departures(join, state._replace(tokens=rest))
         else:
@@ -130,6 +139,7 @@ class ProcessScope:
             yield ended(state, (Visit(fault.step),), fault)
 
     def _boundary_moves(self, step: Step, token: Token, state: State) -> Iterator[Move]:
+        """Yield a move for each boundary event that can fire. Non-interrupting events fire once per token."""
         for event in step.boundaries:
             interrupts = event.element.interrupting
             if (interrupts or not token.fired) and _fires_freely(event, step.body):
@@ -141,6 +151,7 @@ class ProcessScope:
                 yield Move(State(tokens, data, state.escalated), (Visit(step),))
 
     def _execute(self, step: Step, state: State) -> Iterator[Move]:
+        """Yield the moves that run a step, including its body. `state` has only the other tokens."""
         for data in self.effects.enter(step, state.data):
             if not step.body or step.element.ad_hoc:
                 yield from self._complete(step, state._replace(data=data))
@@ -150,6 +161,7 @@ class ProcessScope:
                 yield from _prepend_visits(visits, self._resume(step, state, result))
 
     def _run_body(self, step: Step, data: PathData, others: Iterable[Token]) -> Iterator[Move]:
+        """Yield the ways in which the content of a sub-process or called process can end."""
         graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
         call = step.element.call
         if call is None or call.propagate_all_child_variables or step.outputs or step.aborts:
@@ -181,10 +193,12 @@ class ProcessScope:
                 yield from self._throw(step, state._replace(data=data), end)
         else:
             has_exit = any(event.element.interrupting or event.can_abort for event in step.boundaries)
+            # An endless loop in the body is not a fault if something outside can end it.
             if end.rule is not CANNOT_END or not (has_exit or self.may_stop_loop(step, state.tokens)):
                 yield ended(state, (), end)
 
     def _complete(self, step: Step, state: State) -> Iterator[Move]:
+        """Apply a step's results, and continue with those for which its loop or event condition lets it end."""
         results = self.effects.leave(step, state.data)
         if step.exit_test:
             test, exit_result = step.exit_test
@@ -198,6 +212,7 @@ class ProcessScope:
             yield from self._depart(step, state._replace(data=data))
 
     def _depart(self, step: Step, state: State) -> Iterator[Move]:
+        """Throw the step's events, and then send the token along its outgoing flows unless an event ends it."""
         for event in step.throws:
             if event.kind is EventKind.TERMINATE:
                 yield ended(state, (Visit(step),))
@@ -234,6 +249,7 @@ def _thrown(event: EventDefinition) -> Thrown:
 
 
 def _find_catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
+    """Return the event that catches exactly this code, or else one that catches any code."""
     candidates = [(step, event) for step in events for event in step.catches if event.kind is thrown.kind]
     exact = (step for step, event in candidates if _thrown(event) == thrown)
     general = (step for step, event in candidates if event.code is None or event.any_code)

@@ -1,4 +1,9 @@
-"""Which flows a token takes, and when a join continues. These are the interpreter's rules, applied to symbols."""
+"""Decides which flows a token takes and when a join continues, by the rules of the interpreter.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. It works with
+symbols, which stand for values that are known only at run time. A path is "certain" if it can really occur, and a fault
+is the reason why a token cannot continue. An outcome is the choice with which a user completes a task.
+"""
 
 from __future__ import annotations
 
@@ -21,10 +26,11 @@ def departures(step: Step, state: State) -> Iterator[Move]:
     """Yield the ways in which a token leaves a completed step. `state` has only the other tokens."""
     element = step.element
     data = state.data
-    is_exact = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
-    if not is_exact or step.tests_volatile or UNKNOWN in step.conditions:
+    is_modelled_exactly = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
+    if not is_modelled_exactly or step.tests_volatile or UNKNOWN in step.conditions:
         data = PathData(certain=False)
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
+        # Above 1, the gateway's events may depend on the other tokens.
         data = data.uncertain() if step.delay > 1 and state.tokens else data
         yield from (_move_along(step, [flow], state, data) for flow in element.outgoing)
     elif element.kind is ElementKind.PARALLEL_GATEWAY or step.is_unconditional:
@@ -53,10 +59,10 @@ def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     data = branch.data
     solution = solve(related_constraints(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
     example = dict(solution.example)
-    typed = {
+    user_inputs = {
         term: value for term, value in example.items() if isinstance(term, Symbol) and term.origin is SymbolOrigin.TYPED
     }
-    external = example.keys() - typed.keys()
+    external = example.keys() - user_inputs.keys()
     # The diagram does not say which combinations of external values occur, nor what a function can return.
     occurs = solution.expected and len(external) <= 1 and all(map(is_variable, external))
     occurs |= solution.certain and step.expects_other_cases
@@ -66,10 +72,11 @@ def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     elif not branch.assumed and any(symbol.is_outcome for symbol, _value in data.answers):
         data = replace(data, certain=True)  # The outcome alone decides, whichever path led to its task.
     fault = Fault(CASE_MISSING, step, {"case": _describe_case(step, data, example)})
-    return ended(state._replace(data=data), (Visit(step, (), (*data.answers, *typed.items())),), fault)
+    return ended(state._replace(data=data), (Visit(step, (), (*data.answers, *user_inputs.items())),), fault)
 
 
 def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> str:
+    """Describe a missed case by its variable values, or as the negated conditions if it has no real values."""
     values = {}
     for term in (part for condition in step.conditions for part in walk_nodes(condition) if is_variable(part)):
         value = data.value(term)
@@ -84,14 +91,17 @@ def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> s
 
 def tokens_after_join(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] | None:
     """Return the tokens that remain when a join continues, or None if it must wait."""
-    filled = {token.flow for token in tokens if token.at == join.id}
-    if empty := set(join.element.incoming) - filled:
+    flows_with_token = {token.flow for token in tokens if token.at == join.id}
+    if flows_without_token := set(join.element.incoming) - flows_with_token:
         if join.element.kind is ElementKind.PARALLEL_GATEWAY:
             return None
+        # An inclusive join waits for a token that can reach an empty flow but no flow that already has a token.
         for step in {join.graph.steps[token.at] for token in tokens} - {join}:
-            if empty & step.flows_before(join) and not filled & step.flows_before(join, events=False):
+            if flows_without_token & step.flows_before(join) and not flows_with_token & step.flows_before(
+                join, events=False
+            ):
                 return None
-    return without_tokens(tokens, (Token(join.id, flow) for flow in filled))
+    return without_tokens(tokens, (Token(join.id, flow) for flow in flows_with_token))
 
 
 def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bool:
@@ -123,9 +133,9 @@ def dead_join(graph: Graph, tokens: Sequence[Token]) -> Fault:
     joins = [graph.steps[name] for name in dict.fromkeys(token.at for token in tokens)]
     missing = {join: [flow for flow in join.element.incoming if Token(join.id, flow) not in tokens] for join in joins}
 
-    def blockers(join: Step) -> int:
+    def count_blocking_joins(join: Step) -> int:
         others = (other for other in joins if other is not join)
         return sum(not other.flows_before(join).isdisjoint(missing[join]) for other in others)
 
-    first = min(joins, key=blockers)
+    first = min(joins, key=count_blocking_joins)
     return Fault(JOIN_NEVER_FIRES, first, {"flows": ", ".join(missing[first])})

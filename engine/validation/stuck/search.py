@@ -1,4 +1,12 @@
-"""A bounded search of the states of a process, one scope at a time."""
+"""Simulates a process, within limits, to find where an instance can get stuck.
+
+The search explores one scope (a process or sub-process) at a time. A state is the positions of the tokens plus the
+symbolic data, and a move advances one token. A fault is the reason why a token cannot continue: no condition holds, a
+join never fires, or a loop never ends.
+
+A state is "certain" if its path can really occur. Tokens move in a fixed order, so a token in an endless loop is
+"postponed" to give the others a turn.
+"""
 
 from __future__ import annotations
 
@@ -51,6 +59,7 @@ class StateSpaceSearch:
         return [*ends, *_structural_dead_joins(root.graph)] if self._unfinished and not has_fault else ends
 
     def _explore(self, scope: ProcessScope, data: PathData) -> Sequence[Move]:
+        """Return the ways in which a scope can end when it starts with this data. The result is cached."""
         data = drop_dead_variables(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
         if (scope, data) not in self._cached_ends:
             # An inner scope leaves half of the remaining moves for what follows it.
@@ -94,13 +103,16 @@ class _StateSpace:
         self._scope = scope
         self._numbers: dict[State, int] = {}
         self._states: list[State] = []
+        # For each state, the state from which it was first reached and the steps visited on that move.
         self._origins: list[tuple[int | None, tuple[Visit, ...]]] = []
         self._fired: list[int] = []  # the number of non-interrupting events on the path to each state
         self._following: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
         self._earlier: defaultdict[int, list[int]] = defaultdict(list)
         self._ending: set[int] = {_END}  # the states from which an end, or a postponement, was reached
         self._postponed: Counter[tuple[str, bool]] = Counter()
+        # How many states were reached through each step and its flows, and with each set of tokens.
         self._arrivals: Counter[object] = Counter()
+        # A heap of unexpanded states, as (is uncertain, earlier arrivals at the same step, state number).
         self.queue: list[tuple[bool, int, int]] = []
         self.ends: dict[object, Move] = {}
         for move in scope.starts(data):
@@ -195,23 +207,25 @@ class _StateSpace:
 
     def endless_loops(self) -> Iterator[Move]:
         """Yield a path into a set of states that no choice or event can leave, if there is one."""
+        # Discard every state that can lead to an end, an unexplored state or an exit that is not modelled.
         trapped = set(range(len(self._states)))
         escaping = set(walk_from(trapped - self._following.keys(), self._earlier.__getitem__))
         trapped -= escaping
         escaping = set(walk_from(filter(self._may_escape, trapped), self._earlier.__getitem__))
         trapped -= escaping
-        first = min((number for number in trapped if self._states[number].data.certain), default=None)
-        if first is None or self._scope.effects.truncated:
+        state_number = min((number for number in trapped if self._states[number].data.certain), default=None)
+        if state_number is None or self._scope.effects.truncated:
             return
+        # Follow successors until a state repeats, which gives one cycle.
         walked: dict[int, None] = {}
-        while first not in walked:
-            walked[first] = None
-            first = self._following[first][0]
-        cycle = list(walked)[list(walked).index(first) :]
+        while state_number not in walked:
+            walked[state_number] = None
+            state_number = self._following[state_number][0]
+        cycle = list(walked)[list(walked).index(state_number) :]
         fault = self._loop_fault([self._states[number] for number in cycle])
-        state = self._states[first]._replace(data=PathData())
-        last = next(self._scope.moves(self._states[cycle[-1]])).visits
-        yield ended(state, (*self._path(cycle[-1]), *last, Visit(fault.step)), fault)
+        state = self._states[state_number]._replace(data=PathData())
+        closing_visits = next(self._scope.moves(self._states[cycle[-1]])).visits
+        yield ended(state, (*self._path(cycle[-1]), *closing_visits, Visit(fault.step)), fault)
 
     def _may_escape(self, number: int) -> bool:
         """Return whether something that the search does not model could lead out of a state."""
@@ -220,10 +234,13 @@ class _StateSpace:
         token, *others = scope.movable(state) or state.tokens
         step = scope.graph.steps[token.at]
         # Handlers and the clock can change data without the diagram saying so.
-        is_open = bool(step.body or not step.tested <= scope.graph.answers or any(map(reads_clock, step.conditions)))
-        return (step.can_end and is_open) or scope.may_stop_loop(step, others)
+        data_may_change = bool(
+            step.body or not step.tested <= scope.graph.answers or any(map(reads_clock, step.conditions))
+        )
+        return (step.can_end and data_may_change) or scope.may_stop_loop(step, others)
 
     def _loop_fault(self, cycle: Sequence[State]) -> Fault:
+        """Return the fault that explains a cycle of states: a join that never fires, or else the loop itself."""
         graph = self._scope.graph
         steps = [graph.steps[token.at] for state in cycle for token in self._scope.movable(state)[:1]]
         steps = [step for step in steps if step.is_in_loop]

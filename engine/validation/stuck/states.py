@@ -1,4 +1,7 @@
-"""The states of one scope, the moves between them, and the ways in which a scope ends."""
+"""The states of one scope (a process or sub-process), the moves between them, and how a scope ends.
+
+This module is part of the search that simulates a process to find where an instance can get stuck.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +17,7 @@ from engine.validation.stuck.steps import Step
 class Token(NamedTuple):
     """A position in a scope."""
 
+    # The ID of the step.
     at: str
     flow: str = ""  #: At a join, the flow on which the token arrived.
     fired: str = ""  #: The non-interrupting boundary event that has fired at this activity.
@@ -53,7 +57,10 @@ class Fault:
 
 
 class Move(NamedTuple):
-    """Visits that lead to a state. The scope is over if the state has no tokens; `end` is set unless it completed."""
+    """A transition to a state, with the steps visited.
+
+    The scope has ended if the state has no tokens. `end` then holds the reason, or None for a normal completion.
+    """
 
     state: State
     visits: tuple[Visit, ...]

@@ -1,4 +1,9 @@
-"""The graph that the search walks: each element with its neighbours and the variables that it reads and writes."""
+"""Describes each element of a process with its neighbours and the variables that it reads and writes.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. A `Node` is a parsed
+FEEL expression, and a `Symbol` stands for a value that is known only at run time. An outcome is the choice with which a
+user completes a task, such as approve or return.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +24,7 @@ from engine.validation.report import ProblemCollector
 from engine.validation.stuck.fields import SymbolicField, fields_of
 from engine.validation.stuck.symbols import TRUE, Symbol, parse_condition, parse_expression, variables_in
 
+# A target variable, and the expression that it is set to.
 Assignment = tuple[str, Node]
 THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
 _SENT: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
@@ -35,6 +41,7 @@ class ProcessSource:
     content_hash: str
     process: Process = field(compare=False)
     forms: Forms = field(compare=False)
+    # The called processes, by the ID of their call activity.
     calls: tuple[tuple[str, ProcessSource], ...] = ()
     tables: tuple[tuple[str, Node], ...] = ()  #: The expressions of the decisions that it is known to use, by ID.
     lost_flows: frozenset[str] = frozenset()  # The elements that only lost flows since the previous version.
@@ -96,6 +103,7 @@ class Step:
         self.element = element
         self.called = called
         self.id = element.id
+        # Identifies the step across processes.
         self.key = f"{graph.process.id} {element.id}"
         form = forms.get((element.user_task.form_id or "").strip()) if element.user_task else None
         self.has_form = form is not None
@@ -103,12 +111,14 @@ class Step:
         self.throws = element.events if element.kind in _THROWING else ()
         self.catches = () if element.kind in _THROWING else awaited_by(element)
         self.is_join = element.kind in _JOINS and len(element.incoming) > 1
+        # The outgoing flows except the default. `conditions` is in the same order.
         self.flows = [flow for flow in element.outgoing if flow != element.default_flow]
         self.conditions = [parse_condition(graph.process.flows[flow].condition) for flow in self.flows]
         self.is_unconditional = not self.flows or (len(element.outgoing) == 1 and self.conditions == [TRUE])
         self.inputs = list(self._inputs())
         self.results = list(self._results())
         self.outputs = [(mapping.target, parse_expression(mapping.source)) for mapping in element.outputs]
+        # Whether all results become variables, and not only those that the output mappings name.
         self.exports_results = element.brings_all or not element.outputs
         self._flows_before: dict[tuple[Step, bool], set[str]] = {}
 
@@ -327,7 +337,7 @@ class Step:
 
     @cached_property
     def tests_volatile(self) -> bool:
-        """Whether one of those variables can change at a time that the search does not model."""
+        """Whether a tested variable can change at a time that the search does not model."""
         return any(self.tested & side.writes_inside and self not in side.inside for side in self.graph.side_writers)
 
     @cached_property

@@ -1,4 +1,8 @@
-"""FEEL expressions over symbols, which stand for values that are known only at run time."""
+"""FEEL expressions over symbols, which stand for values that are known only at run time.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. It substitutes known
+values into expressions and computes the parts that become constant. A FEEL context is a dictionary.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ from engine.feel.tree import Literal, Name, Node
 
 NULL: Final = Literal(None)
 TRUE: Final = Literal(value=True)
+# An arbitrary fixed time for evaluating expressions that do not read the clock.
 ANY_TIME: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 REST: Final = "\0"  #: The entry of a context that stands for all members that the diagram has not set.
 TESTS: Final = (tree.Comparison, tree.Conjunction, tree.Disjunction, tree.Between, tree.In)
@@ -58,6 +63,7 @@ class Symbol(Name):
     options: tuple[tuple[Hashable, str], ...] = ()  #: Each value with its label.
     presumed: Literal = NULL
     required: bool = False
+    # Whether this is the choice with which a user completes a task, such as approve or return.
     is_outcome: bool = False
 
     @override
@@ -140,6 +146,7 @@ def _substituted(node: Node, values: dict[Name, Node]) -> Node:
                 tree.Call(function, tuple(_substituted(argument, values) for argument in arguments), names)
             )
         case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
+            # These constructs bind their own variables, which must not be replaced.
             free = free_names(node)
             values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}
     parts = (_map_nodes(getattr(node, field.name), lambda part: _substituted(part, values)) for field in fields(node))
@@ -162,6 +169,7 @@ def _simplified(node: Node) -> Node:
         case tree.Comparison("=" | "!=" as operator, tree.Context() | tree.ListOf(), Literal(None)):
             return Literal(operator == "!=")
         case tree.Conjunction(parts) | tree.Disjunction(parts):
+            # One true part decides an `or`, and one false part decides an `and`.
             deciding = isinstance(node, tree.Disjunction)
             if any(isinstance(part, Literal) and part.value is deciding for part in parts):
                 return Literal(deciding)
@@ -169,6 +177,7 @@ def _simplified(node: Node) -> Node:
 
 
 def _fold_constant(node: Node) -> Node:
+    """Evaluate an expression to a literal if it reads no variables and calls only deterministic built-ins."""
     called = free_names(node)
     if read_names(node) or called & _VOLATILE_FUNCTIONS or not called <= BUILTINS.keys():
         return node

@@ -1,4 +1,9 @@
-"""Rewrites simple decision tables as FEEL, so that the search knows their results and how they depend on the inputs."""
+"""Rewrites simple DMN decision tables as FEEL `if` expressions.
+
+This module is part of the search that simulates a process to find where an instance can get stuck. The expressions show
+the search which results a table has, and how they depend on its inputs. A `Grid` is one table with the text of its
+cells.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +43,7 @@ def _table_expression(grid: Grid) -> Node:
 
 def _tests(grid: Grid, rule: GridRule) -> Iterator[Node]:
     for column, cell in zip(grid.inputs, rule.inputs, strict=True):
+        # In DMN, "-" matches any input.
         tests = compile_unary_tests(cell.strip() or "-").tree
         if isinstance(tests, Tests) and tests.tests:
             test = In(_feel(column.text), tests.tests)
