@@ -354,9 +354,8 @@ class Inbox:
                 and shape.search_filter.first.only_steps
                 and shape.search_filter.without_first()
             ):
-                shapes.insert(
-                    0, shape._replace(search_filter=SearchTerms((shape.search_filter.first,)))
-                )  # needs only the index
+                # The first search word alone is tried first, because it needs only the index.
+                shapes.insert(0, shape._replace(search_filter=SearchTerms((shape.search_filter.first,))))
             counted = (
                 self._count([(InboxQuery(candidate, query.values), _MAX_TASKS_AT_STEPS + 1)])[0] for candidate in shapes
             )

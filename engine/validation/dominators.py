@@ -35,7 +35,8 @@ class Alternatives:
             node: str | None = self._node_of(flow_id)
             while node is not None and node != join_dominator:
                 if node.startswith("flow:"):
-                    chosen.setdefault(self._process.flows[node[5:]].source, {}).setdefault(node, flow_id)
+                    decision_flow = self._process.flows[node.removeprefix("flow:")]
+                    chosen.setdefault(decision_flow.source, {}).setdefault(node, flow_id)
                 node = self._dominator.get(node)
         for decision, flows in chosen.items():
             # passed once

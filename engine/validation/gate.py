@@ -84,9 +84,8 @@ def validate(
     checked = [check_file(name, data, limits) for name, data in files.items() if not is_resource(name)]
     problems = [*resources.problems, *(problem for file in checked for problem in file.problems)]
     bundle_problems = check_together(checked, resources, known=known, rules=rules)
-    repeated = {
-        problem.summary for problem in bundle_problems
-    }  # an application's rule may turn a warning into an error
+    # An application's rule may report a decision's warning again as an error. Only that report is kept.
+    repeated = {problem.summary for problem in bundle_problems}
     problems += [problem for problem in resources.decisions.problems if problem.summary not in repeated]
     problems += bundle_problems
     return GateResult(
