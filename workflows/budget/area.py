@@ -1,4 +1,8 @@
-"""Declares the budget area's handlers, process bindings, commands and scheduled jobs."""
+"""Declares the budget area's handlers, process bindings, commands and scheduled jobs.
+
+The application is assembled from such areas. The number in `Ordered` sorts an entry among those of all areas, and
+`provides` implements extension points of the `plans` package.
+"""
 
 from __future__ import annotations
 

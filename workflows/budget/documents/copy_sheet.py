@@ -1,4 +1,7 @@
-"""The fields of a year's projects that offices copy into e-Budgeting and eMENSCR."""
+"""The fields of a year's projects that offices copy into e-Budgeting and eMENSCR.
+
+These are the national budgeting and monitoring systems, to which Saanphaen has no connection.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +28,7 @@ from workflows.plans.documents.reports.layout import PROVISIONAL
 
 Fields = dict[str, str | int | Decimal | None]
 _NAME: Final = "ชื่อโครงการ"
+# The Thai names of the fields that are copied from the project's brief, such as its objectives and outputs.
 _BRIEF_FIELDS: Final = (
     "ยุทธศาสตร์",
     "แผนชาติ",

@@ -39,6 +39,7 @@ def is_finished_one_off(project: ProjectResult) -> bool:
     A project of one year does not recur. Neither does a building, purchase or study that has no stage left to do.
     """
     finished = [year.fiscal_year for year in project.years if year.result in _FINISHED]
+    # The years are in ascending order, so the latest one must be finished.
     if not finished or project.years[-1].result not in _FINISHED:
         return False
     if max(finished) < max(project.planned_years, default=0):

@@ -1,4 +1,8 @@
-"""Generates the text of the chapter "results so far" from the previous plan's results."""
+"""Generates the Thai text of the chapter "results so far" from the previous plan's results.
+
+The chapter is part of a new development plan, which the public reads. It therefore states only figures that have been
+released (published). A judgement is the planners' written assessment of one development issue.
+"""
 
 from __future__ import annotations
 
@@ -76,18 +80,18 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[R
     day = figures.as_of
     # The public reads the chapter, so it must not state values that have not been released.
     public = public_values(session, scope)
-    private = {
+    unreleased_values = {
         (indicator.key, measured.year)
         for indicator in figures.indicators
         for measured in indicator.values
         if (indicator.key, measured.year, measured.actual) not in public
     }
-    unreleased = [str(year.fiscal_year) for year in figures.years if not _is_released(session, year, today)]
-    amounts = ("planned",) if unreleased else tuple(_AMOUNT_LABELS)
+    unreleased_years = [str(year.fiscal_year) for year in figures.years if not _is_released(session, year, today)]
+    amounts = ("planned",) if unreleased_years else tuple(_AMOUNT_LABELS)
     projects = _describe_projects(figures.counts, figures.money, amounts)
     summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {projects}"]
-    if unreleased:
-        summary.append(f"ยังไม่เผยแพร่ยอดงบประมาณและการเบิกจ่ายล่าสุดของปี พ.ศ. {', '.join(unreleased)}")
+    if unreleased_years:
+        summary.append(f"ยังไม่เผยแพร่ยอดงบประมาณและการเบิกจ่ายล่าสุดของปี พ.ศ. {', '.join(unreleased_years)}")
     for name, gap in (("budget", "ไม่มีข้อมูลงบประมาณ"), ("paid", "ไม่มีข้อมูลการเบิกจ่าย")):
         if missing := [str(year.fiscal_year) for year in figures.years if name not in year.money]:
             summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
@@ -98,7 +102,7 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[R
         lines += [
             (BlockKind.BULLET, text)
             for text in (
-                *_describe_issue(issue, private, amounts),
+                *_describe_issue(issue, unreleased_values, amounts),
                 *_judgement_lines(judgements[issue.key], issue.name),
             )
         ]
@@ -149,19 +153,21 @@ def _reported_indicators(issue: IssueResult) -> list[IndicatorResult]:
     ]
 
 
-def _describe_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
+def _describe_issue(
+    issue: IssueResult, unreleased_values: Collection[tuple[str, int]], amounts: Iterable[str]
+) -> Iterator[str]:
     for indicator in _reported_indicators(issue):
         unit = f" ({indicator.unit})" if indicator.unit else ""
-        yield f"{indicator.name}{unit}: {_describe_values(indicator, private) or 'ไม่มีข้อมูลผล'}"
+        yield f"{indicator.name}{unit}: {_describe_values(indicator, unreleased_values) or 'ไม่มีข้อมูลผล'}"
     yield _describe_projects(issue.counts, issue.money, amounts)
 
 
-def _describe_values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
+def _describe_values(indicator: IndicatorResult, unreleased_values: Collection[tuple[str, int]] = ()) -> str:
     descriptions: list[str] = []
     for year, target, actual in indicator.values:
         if actual is None:
             continue
-        if (indicator.key, year) in private:
+        if (indicator.key, year) in unreleased_values:
             description = f"พ.ศ. {year} ยังไม่เผยแพร่ผล"
         else:
             description = f"พ.ศ. {year} ผล {format_trimmed(actual)}"

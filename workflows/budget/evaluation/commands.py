@@ -1,4 +1,8 @@
-"""The commands with which a unit's planners write, conclude and reopen its evaluations."""
+"""The commands with which a unit's planners write, conclude and reopen its evaluations.
+
+An evaluation reviews one fiscal year or one plan period. Its notes are judgements, which assess a development issue,
+and lessons for the next plan. Concluding it freezes its figures.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,10 @@ from workflows.processes.bindings.binding import ActionEffects
 
 
 def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str, *, seen: int = 0) -> None:
-    """Save the judgement of an issue, or the `OVERALL` one. `seen` is the revision that the writer started from."""
+    """Save the judgement of an issue, or the `OVERALL` one.
+
+    `seen_revision` is the revision that the writer started from, or 0 for a new note.
+    """
     _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text), seen)
 
 
@@ -75,6 +82,7 @@ def _conclude_with_task(acting: ActorContext, year: BudgetYear, _event: engine.e
     _freeze_figures(acting, scope, _lock_evaluation(acting, scope))
 
 
+# Completing the evaluation task of the budget year's process also concludes the evaluation.
 YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: ActionEffects(completed=_conclude_with_task)})
 
 
@@ -96,17 +104,17 @@ def validate_text(text: str, field: str, *, required: bool) -> str:
     return text
 
 
-def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote, seen: int) -> int:
+def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote, seen_revision: int) -> int:
     evaluation = _authorize_and_lock(uow, scope)
     if evaluation.concluded_on:
         raise EvaluationConcluded
-    text = validate_text(new_note.text, "text", required=not seen)
+    text = validate_text(new_note.text, "text", required=not seen_revision)
     old_note = uow.session.scalar(
         select(EvaluationNote).filter_by(evaluation_id=evaluation.id, is_lesson=new_note.is_lesson, key=new_note.key)
     )
     if old_note and (old_note.text, old_note.about) == (text, new_note.about):
         return old_note.id
-    if old_note and old_note.text and old_note.revision != seen:
+    if old_note and old_note.text and old_note.revision != seen_revision:
         raise EvaluationChanged
     name = old_note.about_name if old_note and old_note.about == new_note.about else _subject_name(uow, scope, new_note)
     note = old_note or new_note

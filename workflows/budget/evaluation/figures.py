@@ -1,6 +1,7 @@
 """The figures of an evaluation. Concluded evaluations store them as JSON, so a new field needs a default.
 
-Years are in the Buddhist era, amounts are in satang, and None means unknown.
+An evaluation compares a plan with the budget ledger and the progress reports, for each development issue (theme of the
+plan). Years are in the Buddhist era, amounts are in satang (1/100 baht), and None means unknown.
 """
 
 from __future__ import annotations
@@ -17,11 +18,13 @@ from workflows.budget.ledger.breakdown import PARTS, BudgetBreakdown
 from workflows.budget.monitoring.indicators import IndicatorState
 from workflows.budget.monitoring.project_status import ProjectStatus
 
+# The key of a note about the whole evaluation instead of one issue.
 OVERALL: Final = "overall"
+# The key of the group of projects and indicators that belong to no issue.
 NO_ISSUE: Final = "none"
 AMOUNTS: Final = ("planned", "budget", *PARTS, "carried")
 Money: TypeAlias = dict[str, int]
-"""Satang by the names in `AMOUNTS`. Unknown amounts are omitted, and carried money also counts in a part."""
+"""Satang by the names in `AMOUNTS`. Unknown amounts are omitted. Carried-over money also counts in one of `PARTS`."""
 
 
 class DeliveryResult(StrEnum):
@@ -33,9 +36,12 @@ class DeliveryResult(StrEnum):
     LATE = "late"
     DROPPED = "dropped"
     NOT_FUNDED = "not_funded"
+    # The project's year has not begun.
     NOT_DUE = "not_due"
+    # The unit's administration budget, which has no work to finish.
     ADMINISTRATION = "administration"
     UNREPORTED = "unreported"
+    # No budget is recorded for the project's year.
     NO_LEDGER = "no_ledger"
 
     @property
@@ -87,7 +93,9 @@ class IndicatorResult:
 class CompletionCheckResult(NamedTuple):
     """A check of a project some years after its completion. The verdict is empty until the check is done."""
 
+    # The number of years after completion.
     years: int
+    # The day of the site visit, or the anniversary of the completion while the check is open.
     on: dt.date
     verdict: str = ""
     finding: str = ""
@@ -107,6 +115,7 @@ class ProjectYear:
     risks: list[str] = field(default_factory=list)
     checks: list[CompletionCheckResult] = field(default_factory=list)
     owner: str = ""
+    # The first expected end that was reported.
     first_end: dt.date | None = None
     expected_end: dt.date | None = None  # Set only while the work is in progress.
     finished_on: dt.date | None = None

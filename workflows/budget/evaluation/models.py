@@ -19,6 +19,7 @@ class RevisedRow(Base):
     id: Mapped[Key] = mapped_column(sort_order=-1)
     revision: Mapped[int]
     recorded_by: Mapped[Txt]
+    # The position in which the author was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
 
@@ -37,7 +38,10 @@ class Evaluation(RevisedRow):
 
 
 class EvaluationNote(RevisedRow):
-    """A judgement or a lesson. Removing a note empties its text."""
+    """A written assessment of an issue (a judgement), or a lesson for the next plan.
+
+    Removing a note empties its text.
+    """
 
     __tablename__ = "evaluation_note"
     __table_args__ = (UniqueConstraint("evaluation_id", "is_lesson", "key"),)

@@ -1,4 +1,4 @@
-"""Offers lessons to the next development plan, whose writers use or decline each lesson."""
+"""Offers the lessons of past evaluations to the next development plan, whose writers use or decline each."""
 
 from __future__ import annotations
 
@@ -47,6 +47,7 @@ def _offered_lessons_query() -> Select[EvaluationNote, LessonAnswer, bool]:
     answer = aliased(LessonAnswer)
     plan = aliased(Document)
     cycle = aliased(Cycle)
+    # A lesson is settled if an announced plan of the same period has answered its current wording.
     settled = (
         select(answer.id)
         .join(plan, plan.id == answer.document_id)
@@ -84,7 +85,7 @@ def open_lessons(session: Session, plan_key: str) -> int:
 def answer_lesson(
     uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen: int | None = None
 ) -> None:
-    """Use a lesson, or decline it with a reason. `seen` is the `version` that the plan's writer saw."""
+    """Use a lesson, or decline it with a reason. `seen_version` is the `version` that the plan's writer saw."""
     document = writable(uow, plan_key, lock=True)
     offered = next((offer for offer in lessons_for(uow.session, plan_key) if offer.lesson.id == lesson_id), None)
     if offered is None or not offered.is_pending:

@@ -1,4 +1,8 @@
-"""Reads the issues, indicators and projects of a plan and its revisions for an evaluation."""
+"""Reads the issues, indicators and projects of a plan and its revisions for an evaluation.
+
+An issue is a strategic theme under which projects are grouped, and a revision is the yearly update of a five-year plan.
+Only sealed (read-only) editions are read, never drafts.
+"""
 
 from __future__ import annotations
 
@@ -107,6 +111,7 @@ def read_plans(
         if not sealed:
             continue
         content = with_issues(from_file(sealed_bytes(session, sealed[-1].sha256)))
+        # The newest revision is read first, so whatever an older one adds has since been removed from the plan.
         removed = bool(outline.issues)
         for issue in content.every(Issue):
             outline.issue(issue.uid, label_of(content, issue))
@@ -133,7 +138,7 @@ def read_plans(
 
 
 def public_values(session: Session, scope: EvaluationScope) -> set[tuple[str, int, Decimal]]:
-    """Return the indicator uid, year and value of each actual that is released or is in an announced plan."""
+    """Return the indicator uid, year and value of each actual that is published or is in an announced plan."""
     plans = indicators_of_plans(session, _plans_in_scope(session, scope), scope.last, released=True)
     rows = [row for plan_rows in plans.values() for row in plan_rows]
     return {(row.uid, to_buddhist_year(point.year), point.value) for row in rows for point in row.actuals}

@@ -1,5 +1,8 @@
 """Reads evaluations, and gathers their figures from the plan, the ledger and the reports.
 
+An evaluation reviews one fiscal year or one plan period (its scope), by development issue. A judgement is the planners'
+written assessment of an issue.
+
 Every project gets either a result or a marker that names the missing data. Anyone who may read a unit's ledger may read
 its evaluations, and callers must check that permission.
 """
@@ -85,7 +88,7 @@ def evaluation_figures(
 ) -> EvaluationFigures:
     """Return the frozen figures of a concluded evaluation, or else the current figures.
 
-    With `latest`, figures that were frozen before the period ended are ignored.
+    With `ignore_interim`, figures that were frozen before the period ended are ignored.
     """
     evaluation = find_evaluation(session, scope)
     if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):

@@ -1,4 +1,10 @@
-"""Calculates the balances of each activity, project and year. No other module adds up the ledger."""
+"""Calculates the balances of each activity, project and year. No other module adds up the ledger.
+
+A statement is a dated list of budget lines: the budget bill, the budget act, the allotments, a registered project list
+or a spending sheet. Planners assign shares of each line to the activities of projects. The current budget is one
+statement (the basis) plus later transfers. An activity id of None means the pool, which holds the money that activities
+have given up.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +35,7 @@ from workflows.budget.ledger.reconciliation import (
 from workflows.budget.ledger.states import MovementKind, ProjectState, ScreeningOutcome, StatementKind
 from workflows.core.calendar import day_of
 
+# The field of `BudgetPosition` that each kind of statement fills.
 STAGES: Final[Mapping[str, str]] = {
     StatementKind.BILL: "bill",
     StatementKind.ACT: "act",
@@ -52,16 +59,20 @@ class BudgetPosition:
     """The financial position of an activity, a project or a year, in satang. None means unknown."""
 
     requested: int | None = None
-    supported: int | None = None  # The amount that screening rated Y1.
-    standby: int | None = None  # The amount that screening rated Y2.
+    supported: int | None = None  # The amount that national screening supports (rating Y1).
+    standby: int | None = None  # The amount that national screening has put in reserve (rating Y2).
     bill: int | None = None
     act: int | None = None
     allotted: int | None = None
     budget: int | None = None
+    # Under contract and not yet paid.
     committed: int | None = None
     paid: int | None = None
+    # Held for a project change that awaits approval.
     reserved: int = 0
+    # Carried over for payment after the year ends.
     carried: int = 0
+    # Expired without being paid.
     lapsed: int = 0
     returned: int = 0
     released: int = 0  # Released as leftover money, and no longer part of the activity's budget.
@@ -110,9 +121,11 @@ class YearPosition:
     total: BudgetPosition = field(default_factory=BudgetPosition)
     dates: dict[str, dt.date] = field(default_factory=dict)  # The date of each amount, by its field name.
     spending_days: list[dt.date] = field(default_factory=list)  # Sorted. Partial sheets cause several dates.
+    # The statement on which the current budget is based.
     basis: LedgerStatement | None = None
-    shortfalls: dict[int | None, int] = field(default_factory=dict)  # Commands reject changes that cause one.
-    # Shortfalls of skipped bases, by kind.
+    # By activity id, the reserved or moved money that the budget does not cover. Commands refuse to cause this.
+    shortfalls: dict[int | None, int] = field(default_factory=dict)
+    # The shortfalls of the statements that could not serve as the basis, by kind.
     skipped: dict[str, dict[int | None, int]] = field(default_factory=dict)
     leftover: int = 0  # the part of the pool that was released and is still free
     extended_until: dt.date | None = None  # the last day of an extended carry-over
@@ -256,19 +269,19 @@ def _read_activities(session: Session, years: Mapping[int, YearPosition]) -> Non
             year.dates["supported"] = max(row.screened_on, year.dates.get("supported", dt.date.min))
 
 
-def _distribute_statement(year: YearPosition, kind: str, name: str) -> None:
-    """Set the field `name` of every position from the statement of one kind.
+def _distribute_statement(year: YearPosition, kind: str, field_name: str) -> None:
+    """Set one field of every position from the statement of one kind.
 
     The amount of an activity without a share stays unknown until every line is assigned, and is then 0.
     """
-    year.dates[name] = year.statements[kind].as_of
+    year.dates[field_name] = year.statements[kind].as_of
     for line in year.lines[kind]:
-        _add_amount(year.unassigned, name, line.remainder)
+        _add_amount(year.unassigned, field_name, line.remainder)
         for activity_id, portion in line.portions.items():
-            _add_amount(year.activities[activity_id], name, portion.amount)
-    if not getattr(year.unassigned, name):
+            _add_amount(year.activities[activity_id], field_name, portion.amount)
+    if not getattr(year.unassigned, field_name):
         for position in year.activities.values():
-            _add_amount(position, name, 0)
+            _add_amount(position, field_name, 0)
 
 
 def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
@@ -400,21 +413,23 @@ def _set_unreported(year: YearPosition) -> None:
     Shared and unassigned spending lines reduce the year's unreported total, but not that of any activity.
     """
     unassigned = year.unassigned
-    missing = 0
+    unreported_total = 0
     covered = 0
     for position in year.activities.values():
         if position.paid is None:
             position.unreported = max(0, position.outstanding - (position.committed or 0))
-            missing += position.unreported
-    only_reported = sum(year.activities[key].budget or 0 for key in year.reported if key not in year.imported)
-    spending_lines = year.lines.get(StatementKind.SPENDING, ()) if missing or unassigned.budget else ()
+            unreported_total += position.unreported
+    budget_with_report_only = sum(year.activities[key].budget or 0 for key in year.reported if key not in year.imported)
+    spending_lines = year.lines.get(StatementKind.SPENDING, ()) if unreported_total or unassigned.budget else ()
     for line in spending_lines:
         if line.line.paid is not None:
-            overlap = max(0, min(only_reported, line.remainder))
-            only_reported -= overlap
+            overlap = max(0, min(budget_with_report_only, line.remainder))
+            budget_with_report_only -= overlap
             covered += line.remainder - overlap + sum(year.activities[key].unreported for key in line.portions)
     covered = max(covered, (unassigned.paid or 0) + (unassigned.committed or 0))
-    unassigned.unreported = max(-missing, (unassigned.budget or 0) - unassigned.lapsed - unassigned.returned - covered)
+    unassigned.unreported = max(
+        -unreported_total, (unassigned.budget or 0) - unassigned.lapsed - unassigned.returned - covered
+    )
     if unassigned.paid is not None:
         year.pool.paid = 0
 

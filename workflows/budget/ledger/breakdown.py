@@ -64,7 +64,7 @@ class BudgetBreakdown:
 
 
 def breakdown_of(ledger: YearPosition, position: BudgetPosition | None = None) -> BudgetBreakdown:
-    """Return the breakdown of a whole year, or of one of its positions. The positions add up to the year.
+    """Return the breakdown of a whole year, or of the balances (`position`) of one part of it.
 
     A source that states only payments says nothing about contracts, so the rest of the budget is then unreported.
     """

@@ -1,6 +1,7 @@
 """Binds a budget year to the process `follow-up-year`, which reminds the planners of what the ledger still lacks.
 
-Budget documents can be recorded whenever they arrive. The ledger notifies the process, and never waits for it.
+The budget documents (bill, act and allotment) can be recorded whenever they arrive. The ledger notifies the process,
+and never waits for it. A `YearPosition` holds the year's balances.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from workflows.processes.bindings.binding import Binding
 from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
+# For each kind of statement, the documents that need no reminder once it is recorded.
 _DOCUMENTS_COVERED_BY: Final[dict[str, tuple[StatementKind, ...]]] = {
     StatementKind.BILL: DOCUMENTS[:1],
     StatementKind.ACT: DOCUMENTS[:2],
@@ -38,6 +40,8 @@ _NEXT_UNSTARTED_YEAR: Final = (
 )
 
 RECORD_DOCUMENT: Final = {Action(f"year.record_{kind}", f"record_{kind}"): kind for kind in DOCUMENTS}
+# Settlement carries unpaid money over or lets it lapse, expiry ends or extends the carry-over, and closing balances the
+# year.
 RECORD_YEAR_END: Final = tuple(
     Action(f"year.record_{step}", f"record_{step}") for step in ("settlement", "expiry", "closing")
 )

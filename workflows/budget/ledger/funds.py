@@ -1,7 +1,8 @@
 """Reserves, frees and moves a year's money.
 
-These functions are steps of other commands, such as the approval of a project change, which check the permission. An
-activity id of None means the year's pool of free money.
+These functions are steps of other commands, such as the approval of a project change, which check the permission. A
+`reference` identifies the request that holds a reservation. An activity id of None means the year's pool of free money,
+and a release moves money that an activity no longer needs into that pool.
 """
 
 from __future__ import annotations
@@ -37,6 +38,7 @@ class Move(NamedTuple):
     target_id: int | None
     amount: int
     kind: MovementKind = MovementKind.TRANSFER
+    # The last day of an extended carry-over.
     until: dt.date | None = None
 
 
@@ -83,7 +85,10 @@ def move_funds(
     basis: str = "",
     on: dt.date | None = None,
 ) -> None:
-    """Record transfers or releases and free the reference's reservation, or raise `InsufficientFunds`."""
+    """Record transfers or releases and free the reference's reservation, or raise `InsufficientFunds`.
+
+    `basis` is the order or reason that justifies the movements, and `on` is the day on which they take effect.
+    """
     lock_year(uow, year_id)
     basis = checked_text(basis, "basis")
     needed: Counter[int | None] = Counter()
@@ -126,7 +131,7 @@ def append_moves(
 
 
 def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
-    """Return the `last_movement` of a statement that reflects the transfers up to a day, or 0 if there are none."""
+    """Return the id of the last transfer that took effect up to a day, or 0 if there is none."""
     query = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
     return session.scalar(query.where(Movement.effective_on <= until)) or 0
 

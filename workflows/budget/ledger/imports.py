@@ -1,4 +1,9 @@
-"""Imports a bill, an act or an allotment from a file as a statement whose lines are paired with earlier ones."""
+"""Imports the budget bill, the budget act or an allotment from a file into the ledger.
+
+The file becomes a statement, which is a dated list of budget lines. Each line is paired with the same line of an
+earlier statement, so that it inherits that line's division among activities (its shares). The `scope` of the stored
+import is the budget year's id.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,7 @@ from workflows.imports.reading import TableReader
 from workflows.imports.store import ParsedFile, mark_applied, options_of, require_ready
 
 STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
+# Matches "N items in total" in a line that bundles several works.
 _ITEM_COUNT: Final = re.compile(r"รวม ?(\d{1,4}) ?รายการ")
 _EXPENSES: Final = dict.fromkeys(CATEGORIES, Expense.CURRENT) | {CAPITAL: Expense.CAPITAL}
 

@@ -1,4 +1,8 @@
-"""Reads statements and their lines, with the shares that each line has or inherits from a paired line."""
+"""Reads statements and their lines, with the shares that each line has or inherits from a paired line.
+
+A statement is a dated list of budget lines, such as the budget act. A share is the part of a line that a planner has
+assigned to one activity. Lines of different statements are paired if they have the same `key`.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,8 @@ class AssignedLine:
 
 
 class _Confirmation(NamedTuple):
+    """The shares that a planner last confirmed for one line."""
+
     version: int
     line_amount: int
     portions: dict[int, Portion]
@@ -163,6 +169,7 @@ def _resolve_shares(line: StatementLine, paired: Mapping[int, _Confirmation]) ->
         any(confirmation.portions.keys() > shares.keys() for confirmation in newest_first)
         and line.amount > source.line_amount
     )
+    # A line that belonged wholly to one activity stays with it. Other shares are inherited only if they still fit.
     if list(shares.values()) == [source.line_amount] and not is_shared:
         shares = dict.fromkeys(shares, line.amount)
     elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):

@@ -1,4 +1,8 @@
-"""Prepares the lines of a statement that a person types, and turns an allotment letter into totals to date."""
+"""Prepares the lines of a statement that a person types, and turns an allotment letter into totals to date.
+
+A statement lists the budget lines at one stage: the bill, the act or the allotments. Each allotment letter states only
+its own amounts, whereas the ledger stores the cumulative totals.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +61,7 @@ def large_amounts(
 ) -> list[LargeAmount]:
     """Return the typed lines that far exceed what is known, or else a total of more than twice the year's budget.
 
-    If `adds` is true, the lines add to the recorded amounts. Otherwise they replace them.
+    If `is_additive` is true, the lines add to the recorded amounts. Otherwise they replace them.
     """
     year = load_year_position(session, year_id).total
     budget = max(amount or 0 for amount in (year.requested, year.supported, year.bill, year.act, year.budget))
@@ -97,6 +101,7 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Led
     for activity in () if earlier_stage else activities_of(session, year_id).values():
         if activity.state == ProjectState.ACTIVE:
             key = f"activity-{activity.id}"
+            # Expect the request before screening, the supported amount after the rating Y1, and otherwise nothing.
             expected = {None: activity.requested, ScreeningOutcome.Y1.value: activity.supported}.get(activity.outcome)
             rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
     for assigned in recorded_lines:

@@ -1,4 +1,8 @@
-"""Budget years, their projects in force, and the ledger. All amounts are in satang."""
+"""The tables of budget years, their projects and the ledger. All amounts are in satang (1/100 baht).
+
+A year opens when its action plan (the budget request) is submitted, or is registered from a spreadsheet. The year's
+pool holds the money that activities have given up.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,8 @@ class BudgetYear(Base):
     id: Mapped[Key]
     unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
     fiscal_year: Mapped[int] = mapped_column(index=True)  # Buddhist era
-    document_id: Mapped[Ref | None] = mapped_column(ForeignKey(Document.id), index=True)  # None if registered
+    # The action plan. None if the year was registered from a spreadsheet.
+    document_id: Mapped[Ref | None] = mapped_column(ForeignKey(Document.id), index=True)
     edition_number: Mapped[int | None]
     process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
     opened_at: Mapped[Moment]
@@ -48,8 +53,10 @@ class YearProject(Base):
     owner_name: Mapped[Txt]
     district: Mapped[Txt]  # The district's code. Empty for several districts or none.
     rank: Mapped[int | None]
+    # The part of the action plan: 1 for key projects and 2 for the others.
     part: Mapped[int | None]
     flagship: Mapped[bool]
+    # Whether this is the unit's administration budget instead of a real project.
     administration: Mapped[bool]
     state: Mapped[Txt] = mapped_column(default=ProjectState.ACTIVE)
     brief: Mapped[Txt] = mapped_column(deferred=True)  # a content file with the project and its parts, or empty
@@ -73,7 +80,9 @@ class YearActivity(Base):
     position: Mapped[int]
     state: Mapped[Txt] = mapped_column(default=ProjectState.ACTIVE)
     requested: Mapped[Amount | None]
+    # The `ScreeningOutcome` of the national review.
     outcome: Mapped[Txt | None]
+    # The amount that the national review supports.
     supported: Mapped[Amount | None]
     screened_on: Mapped[Day | None]
     district: Mapped[Txt] = mapped_column(server_default="")  # From the activity's row in a registered sheet.
@@ -87,6 +96,7 @@ class LedgerRecord(Base):
     id: Mapped[Key] = mapped_column(sort_order=-1)
     year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True, sort_order=-1)
     recorded_by: Mapped[Txt]
+    # The position in which the author was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
 
@@ -183,6 +193,7 @@ class Movement(LedgerRecord):
     effective_on: Mapped[Day]
     until: Mapped[Day | None]  # The last day of a carry-over.
     reference: Mapped[Txt]  # The cause of the movement, such as `change:12`.
+    # The order or reason that justifies the movement.
     basis: Mapped[Txt]
 
 

@@ -32,7 +32,7 @@ from workflows.plans.states import DocumentState, EditionState, FileRole
 
 @dataclass(frozen=True, slots=True)
 class PlanEntry:
-    """A project in a sealed edition of a plan."""
+    """A project in a sealed (read-only) edition of a plan."""
 
     document: Document
     cycle: str  # the cycle's code
@@ -40,7 +40,7 @@ class PlanEntry:
     file_id: int  # The id of the edition's content file.
     sha256: str
     uid: str
-    submitted_on: dt.date | None  # None for a registered plan
+    submitted_on: dt.date | None  # None for a registered plan, which was approved outside this application.
     announced_on: dt.date | None  # for a registered plan, the date of its approval
 
 

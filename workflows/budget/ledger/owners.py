@@ -1,4 +1,8 @@
-"""Links the ledger's projects to offices and development issues that were recorded later."""
+"""Links the ledger's projects to offices and development issues that were recorded later.
+
+A project from a spreadsheet may have only the names of its owner (the responsible office) and its issue (a theme of the
+development plan), or neither. `YearProject.corrected` lists the fields that a planner has set by hand.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +59,8 @@ def link_projects(uow: Context, year_id: int, *, is_superseded: bool = False) ->
 
     If the plan `is_superseded`, the values that came from it are replaced too.
     """
-    with suppress(SealBroken):  # The seal monitor reports a damaged plan, which must not stop the budget's jobs.
+    # A plan that fails its hash check is reported elsewhere, and must not stop the budget's jobs.
+    with suppress(SealBroken):
         _match_plan(uow, year_id, is_superseded=is_superseded)
     _match_owners(uow, year_id)
 

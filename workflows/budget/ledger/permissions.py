@@ -49,7 +49,10 @@ def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
 
 
 def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole: bool = True) -> BudgetYear:
-    """Return a year, or raise `BudgetNotFound`. Unless `whole` is set, owning one of its projects is enough."""
+    """Return a year that the user may read, or raise `BudgetNotFound`.
+
+    Without `require_full_access`, owning one of its projects is enough.
+    """
     year = session.get(BudgetYear, year_id) if 0 < year_id < 2**63 else None
     if year and access.may_read(year.unit):
         return year

@@ -1,4 +1,4 @@
-"""Turns the sealed edition of an action plan into the projects of its budget year."""
+"""Turns the submitted edition of an action plan (a budget request) into the projects of its budget year."""
 
 from __future__ import annotations
 
@@ -63,6 +63,7 @@ def project_row(content: Content, project: Item[Project]) -> ProjectRow:
     issue = next(iter(issues_of(content, project)), "")
     lead = next(iter(leads_of(body, activities)), None)
     places = [*body.places, *(place for activity in activities for place in activity.body.places)]
+    # The first four digits of an area code identify the district.
     districts = {place.area[:4] for place in places if place.area and place.area.isdigit()}
     parts = [replace(project, parent=None), *content.within(project.uid)[1:]]
     return ProjectRow(

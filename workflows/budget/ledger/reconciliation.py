@@ -1,6 +1,7 @@
 """Reads an activity's spending from imported sheets and from its office's reports, and decides which figure counts.
 
-Both sources state totals to date, so one replaces the other. They are never added.
+Both sources state totals to date, so one replaces the other. They are never added. Committed money is under contract
+but not yet paid. A line of a sheet can belong to one activity, be shared by several, or be unassigned.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Finds the allotment letters that the current totals include, and detects letters entered twice.
 
-A statement stores only the totals to date. The amounts of a letter are therefore the difference from the statement that
-it built on. The entry form and the `doctor` command both read the letters from this history, so that they agree.
+An allotment letter is an official letter that makes part of the budget available. The ledger's statements store only
+the totals to date, so the amounts of a letter are the difference from the statement that it built on. The entry form
+and the `doctor` command both read the letters from this history, so that they agree.
 """
 
 from __future__ import annotations
@@ -39,7 +40,8 @@ class _Letter:
     """One entry of an allotment letter, with its corrections."""
 
     statement: LedgerStatement
-    key: str  # empty if the letter has no number, or if its money has left the totals
+    # The normalised letter number. Empty if there is none, or if the letter's money has left the totals.
+    key: str
     versions: list[Amounts]  # The amounts as entered, and after each correction.
     former_keys: set[str] = field(default_factory=set)
     is_withdrawn: bool = False
@@ -57,6 +59,7 @@ class _Letter:
         return bool(key) and (key == self.key or (key in self.former_keys and amounts in self.versions))
 
     def release_numbers(self) -> None:
+        """Allow the letter's present and former numbers to be used again."""
         self.key = ""
         self.former_keys.clear()
 
@@ -156,8 +159,8 @@ def _add_letter(letters: list[_Letter], statement: LedgerStatement, change: Amou
     letter = _Letter(statement, letter_number_key(statement.reference), [change])
     if _is_file(statement):  # A file replaces all totals.
         letters[:] = [earlier for earlier in letters if not earlier.is_withdrawn]
-        for settled in (*letters, letter):
-            settled.is_settled = True
+        for covered_letter in (*letters, letter):
+            covered_letter.is_settled = True
     else:
         letter.is_settled = _remove_cancelled_group(_removable_groups(letters), change)
     letters.append(letter)

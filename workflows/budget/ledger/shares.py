@@ -1,4 +1,4 @@
-"""Confirms which activities a budget line pays for."""
+"""Confirms which activities a budget line pays for. A share is one activity's part of a line."""
 
 from __future__ import annotations
 
@@ -74,6 +74,7 @@ def append_shares(uow: Context, year_id: int, shares: Mapping[StatementLine, Sha
         rows = [
             Share(**common, activity_id=activity_id, **portion._asdict()) for activity_id, portion in portions.items()
         ]
+        # A row without an activity records that the line was cleared.
         session.add_all(rows or [Share(**common, amount=0)])
 
 
@@ -85,10 +86,10 @@ def _portions(shares: Shares) -> dict[int, Portion]:
 
 def _validate_portions(line: StatementLine, portions: Mapping[int, Portion]) -> None:
     for name in Portion._fields:
-        whole = getattr(line, name) or 0
-        sign = -1 if whole < 0 else 1  # the shares of a reversal are negative too
+        line_amount = getattr(line, name) or 0
+        sign = -1 if line_amount < 0 else 1  # the shares of a reversal are negative too
         parts = [sign * (getattr(portion, name) or 0) for portion in portions.values()]
         for part in parts:
             check_amount(part, name)
-        if sum(parts) > abs(whole):
-            raise SharesExceedLine(line_id=line.id, name=line.text, excess=sum(parts) - abs(whole))
+        if sum(parts) > abs(line_amount):
+            raise SharesExceedLine(line_id=line.id, name=line.text, excess=sum(parts) - abs(line_amount))

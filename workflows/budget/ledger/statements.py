@@ -1,4 +1,8 @@
-"""Records, supersedes and withdraws the statements of a year."""
+"""Records, supersedes and withdraws the statements of a year.
+
+A statement is a dated list of budget lines, such as the budget act or a spending sheet. Lines of different statements
+that have the same pairing key are the same item, and inherit each other's division among activities.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ class NewLine:
 
     text: str
     amount: int
+    # The broad project under which the national budget lists the line.
     umbrella: str = ""
     category: str = ""
     code: str = ""
@@ -46,6 +51,7 @@ class NewLine:
     committed: int | None = None
     paid: int | None = None
     key: str = ""
+    # Each activity's part of the line, by activity id.
     shares: Shares | None = None
     as_of: dt.date | None = None
 
@@ -62,7 +68,7 @@ class NewStatement:
     file_sha256: str = ""
     stated_total: int | None = None
     supersedes_id: int | None = None
-    last_movement: int = 0  # see `LedgerStatement.last_movement`
+    last_movement: int = 0  # The id of the last transfer that the amounts already include, or 0.
 
     @property
     def sha256(self) -> str:

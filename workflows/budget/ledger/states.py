@@ -37,7 +37,9 @@ class MovementKind(StrEnum):
 class ScreeningOutcome(StrEnum):
     """The result of screening an activity."""
 
+    # Supported within the unit's expected budget.
     Y1 = "Y1"
+    # In reserve for money that becomes free.
     Y2 = "Y2"
     UNSUPPORTED = "unsupported"
 

@@ -1,4 +1,7 @@
-"""Undoes the import of a budget statement. The ledger keeps it, marked as withdrawn."""
+"""Undoes the import of a budget statement (a bill, an act or an allotment).
+
+The ledger keeps the statement, marked as withdrawn. The `scope` of the stored import is the budget year's id.
+"""
 
 from __future__ import annotations
 

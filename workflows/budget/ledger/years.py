@@ -22,6 +22,7 @@ from workflows.core.database.command_context import Context
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.models import Unit
 
+# The accepted years, in the Buddhist era.
 FISCAL_YEARS: Final = range(2540, 2700)
 
 
@@ -89,6 +90,7 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
         year.opened_at = uow.now
     _store_projects(session, year.id, rows, amending=False)
     log_year_event(uow, year.id, LedgerAction.PROJECTS_SET)
+    # A service task cannot start a process, so in that case the scheduled job `StartFollowUp` starts it.
     if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
         follow_up.synchronize_year_process(uow, year)
     return year
@@ -156,6 +158,7 @@ def _store_projects(
     amended_uids = {project.uid for project in stored if project.amended and not amending}
     projects = {project.uid: project for project in stored if project.uid not in amended_uids}
     rows = [row for row in rows if row.uid not in amended_uids]
+    # Every project is dropped first, and the next loop restores those that the rows list.
     for project in projects.values():
         project.state = ProjectState.DROPPED
     for row in rows:

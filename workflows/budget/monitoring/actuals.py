@@ -35,7 +35,9 @@ class YearSummary(NamedTuple):
     """The summary of one fiscal year of a quarterly, monthly or daily series."""
 
     year: int
+    # The number of quarters, months or days that have a value.
     periods: int
+    # The number of periods in a complete year.
     expected: int
     total: Decimal | None  # None for a rate or stock
     mean: Decimal

@@ -1,4 +1,7 @@
-"""Prints the governor's briefing as one A4 page or as an image."""
+"""Prints the governor's one-page summary of a budget year as an A4 PDF or as an image.
+
+The Typst template `briefing.typ` reads the fields of these classes.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,10 @@ from workflows.plans.documents.rendering.pdf import render_builtin_template
 
 @dataclass(frozen=True, slots=True)
 class BriefingEntry:
-    """A text with its value. `colour` names a part of the budget, or is late, due or done."""
+    """A text with its value.
+
+    `colour` names a part of the budget, such as "paid", or a status style: "late" (problem), "due" (warning) or "done".
+    """
 
     text: str
     value: str = ""
@@ -49,8 +55,11 @@ class Briefing:
     subtitle: str
     day: dt.date
     spending: BriefingEntry
+    # The unit's rank in spending among all provinces or clusters.
     rank: BriefingEntry | None
+    # The percentage of the bar chart that each part of the budget fills.
     bar: Mapping[str, float]
+    # The national spending target, as a percentage that is marked on the bar.
     target: float | None
     parts: Sequence[BriefingEntry]
     facts: Sequence[BriefingEntry]

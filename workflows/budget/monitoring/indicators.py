@@ -247,11 +247,11 @@ def indicators_of_plans(
             }
             points.update((point.year, point) for point in calculated.get((plan.id, row.uid), ()))
             sources = [source for source in series[plan.id, row.uid] if source.is_yearly]
-            shorter = next((source for source in series[plan.id, row.uid] if not source.is_yearly), None)
+            subannual = next((source for source in series[plan.id, row.uid] if not source.is_yearly), None)
             points.update((point.year, point) for source in sources for point in values[source.id])
             actuals = sorted(point for point in points.values() if point.year <= year)
             direction = next(
-                (source.direction for source in (*sources[-1:], shorter) if source and source.direction in _SIGNS), ""
+                (source.direction for source in (*sources[-1:], subannual) if source and source.direction in _SIGNS), ""
             )
             statuses[plan.id].append(
                 IndicatorStatus(
@@ -265,7 +265,7 @@ def indicators_of_plans(
                     measure_id=sources[-1].measure_id if sources else None,
                     series_id=sources[-1].id if sources else None,
                     measure_direction=direction,
-                    shorter_series_id=shorter.id if shorter else None,
+                    shorter_series_id=subannual.id if subannual else None,
                 )
             )
     return statuses
@@ -281,8 +281,10 @@ def _planned_indicators(session: Session, sha256: str) -> list[_PlannedIndicator
 
 def _parse_indicators(content: bytes) -> list[_PlannedIndicator]:
     kinds = {Kind.INDICATOR, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE}
-    frame, cuts = split_entries(content)
-    outline = Content(frame, (item_from_entry(cut.entry()) for cut in cuts.values() if cut.kind in kinds))
+    frame, raw_entries = split_entries(content)
+    outline = Content(
+        frame, (item_from_entry(raw_entry.entry()) for raw_entry in raw_entries.values() if raw_entry.kind in kinds)
+    )
     items = outline.items
     indicators = []
     for item in items.values():
@@ -327,6 +329,7 @@ def _find_series(
         .where((Series.area == Measure.catalogue) | Series.area.in_({row.body.area for _, row in rows} - {""}))
         .order_by(Series.latest_period.nulls_first(), Series.id)
     )
+    # The first five columns are the fields of `_Series`, of which the last is `is_yearly`.
     named = {
         (series_row.catalogue, series_row.key, series_row.area, series_row[4]): _Series(*series_row[:5])
         for series_row in session.execute(by_name)

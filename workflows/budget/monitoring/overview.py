@@ -1,4 +1,8 @@
-"""Gathers the money, progress and indicators of one or many units for a fiscal year."""
+"""Gathers the money, progress and indicators of one or many units for a fiscal year.
+
+A unit is a province or cluster. Its money has two sources: its own ledger, and the Comptroller General's national
+report, which is the control total. At the year end, unpaid money is either carried over or lapses (expires).
+"""
 
 from __future__ import annotations
 
@@ -85,7 +89,7 @@ class MonitoringOverview:
 
     @property
     def funded(self) -> list[ProjectSummary]:
-        """The funded and cancelled projects, which a release lists too. Those that need attention come first."""
+        """The funded and cancelled projects, as on the public site. Those that need attention come first."""
         rows = (row for row in self.projects.values() if row.status != ProjectStatus.ADMINISTRATION)
         funded = (row for row in rows if row.money.has_money or row.status == ProjectStatus.CANCELLED)
         return sorted(funded, key=lambda row: row.urgency)

@@ -45,7 +45,7 @@ class ProjectStatus(StrEnum):
 
 
 class ReportedProgress(Protocol):
-    """A project's reported progress, either today or in a released snapshot."""
+    """A project's reported progress, either today or in a published snapshot."""
 
     @property
     def milestone(self) -> str | None:
@@ -74,6 +74,7 @@ def status_of(project: YearProject, ledger: YearPosition, progress: ReportedProg
     position = ledger.projects.get(project.id)
     if position and (position.act or position.released):
         return ProjectStatus.DEFUNDED
+    # An unassigned budget line may still fund the project, unless screening has supported none of its request.
     may_get_a_line = ledger.unassigned.budget and (position is None or position.supported != 0)
     return ProjectStatus.AWAITING_BUDGET if ledger.basis is None or may_get_a_line else status
 

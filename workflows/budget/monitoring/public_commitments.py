@@ -1,4 +1,8 @@
-"""Finds the projects that published answers promised to citizens."""
+"""Finds the projects that published answers promised to citizens.
+
+Planners answer each group of opinions from a public consultation. An `Effect` records what an answer changed in the
+plan, such as giving a project a budget in some year.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Undoes the import of a progress sheet, including the registration of its projects."""
+"""Undoes the import of a progress sheet, including the registration of its projects.
+
+A statement is the list of budget or spending lines that the import added to the ledger. A dependency is a later use of
+the imported data, which prevents the undo.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Derives the case of a change from its differences, and asks the decision table who decides."""
+"""Finds the committees (bodies) that must approve a change to a budget year's projects.
+
+A change is classified into cases, such as editing or replacing a project. A decision table names the highest body for
+each case, and the route is the list of steps up to that body.
+"""
 
 from __future__ import annotations
 
@@ -24,11 +28,13 @@ from workflows.processes.decision_tables.evaluation import compiled, latest_vers
 from workflows.processes.definitions import bundle
 
 _TABLE: Final = "saanphaen-change-authority"
+# The number of bodies on the route, by the table's name for the highest one.
 _BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
 
 
 def cases_of(proposal: ProjectChangeProposal) -> set[Case]:
     """Return every case that applies. Taking all of a project's money counts as cancelling it."""
+    # A compensation adds its own project last, and that project counts only as `Case.LAPSE`.
     differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
     leaves_plan = any(map(_is_outside_plan, differences))
     cases = {case for case, used in ((Case.LEFTOVER, proposal.leftover), (Case.LAPSE, proposal.compensation)) if used}

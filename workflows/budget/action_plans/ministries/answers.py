@@ -1,4 +1,8 @@
-"""Records and reads the ministries' answers to a submitted plan's requests."""
+"""Records and reads the ministries' answers to a submitted plan's requests.
+
+An annual action plan can ask a ministry to pay for a project. The ministry answers in an official letter, which a
+planner records here. Amounts are in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 
@@ -44,8 +48,11 @@ class RecordAnswer(Command):
     needs_second = False
 
     document_id: int
+    # The project's uid.
     project: str
+    # One of `ANSWERS`.
     answer: str
+    # The number of the ministry's letter.
     letter: str
     dated: dt.date
     fiscal_year: int | None = None  # Only for an accepted request. Defaults to the plan's year.

@@ -26,6 +26,7 @@ class MinistryAnswer(Base):
     fiscal_year: Mapped[int | None]
     satang: Mapped[int | None] = mapped_column(BIG)
     reason: Mapped[Txt]
+    # The number of the ministry's letter.
     letter: Mapped[Txt]
     dated: Mapped[Day]
 
@@ -40,6 +41,7 @@ class AgencyPlan(Base):
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
     request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
     office: Mapped[Txt]
+    # A citation of the plan, or else the name of the attached file.
     reference: Mapped[Txt]
 
 
@@ -54,7 +56,7 @@ class Objection(Base):
     request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
     instance_id: Mapped[Txt] = mapped_column(index=True)  # Task events find the objection by this column.
     reason: Mapped[Txt]
-    letter: Mapped[Txt]  # empty if the governor objected online
+    letter: Mapped[Txt]  # The number of the governor's letter. Empty if the governor objected online.
     dated: Mapped[Day]
     due_on: Mapped[Day]
     outcome: Mapped[Txt]  # empty while the task is open

@@ -1,4 +1,8 @@
-"""Agencies report their annual plans, the governor objects, and the agency gets a task to reply."""
+"""The commands with which agencies report their annual plans and the governor objects to one.
+
+Each objection starts a process with one task, in which the agency replies. A position is a role at a unit, written as
+`role@unit`. A command that sets `needs_second` takes effect only after a second person approves it.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +51,7 @@ _AGENCY_ROLE_REASON: Final = Reason(
 )
 WITHDRAWN: Final = "withdrawn"
 OUTCOMES: Final = ("adjusted", "explained", WITHDRAWN)
+# The title of the process instance: "Objection to an annual plan".
 SUBJECT: Final = "ข้อทักท้วงแผนประจำปี"
 
 
@@ -55,13 +60,13 @@ def governor_of(document: Document) -> str:
     return group(signer_of(document), document.unit)
 
 
-def offices_for(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[Unit]:
+def offices_for(read: UnitOfWork, document: Document, positions: Collection[str]) -> list[Unit]:
     """Return the agencies whose plans these positions may add. An agency adds only its own."""
     provinces = [document.unit, *members_at(read.session, document.unit, read.now)]
     query = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
-    may_add_any = drafters_of(document) in groups or governor_of(document) in groups
+    may_add_any = drafters_of(document) in positions or governor_of(document) in positions
     offices = (
-        office for office in read.session.scalars(query) if may_add_any or group("agency", office.code) in groups
+        office for office in read.session.scalars(query) if may_add_any or group("agency", office.code) in positions
     )
     return sorted(offices, key=lambda office: office.name_order)
 
@@ -90,6 +95,7 @@ class AddAgencyPlan(_CommandWithFile):
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = uow.session.get_one(Document, self.document_id)
+        # The actor's capacity begins with the position in which they are working.
         actor_position = uow.actor.capacity.partition("#")[0]
         position = (
             actor_position
@@ -124,6 +130,7 @@ class RaiseObjection(_CommandWithFile):
     agency_plan_id: int
     reason: str
     due_on: dt.date
+    # The number of the governor's letter, for an objection that was signed on paper.
     letter: str = ""
     dated: dt.date | None = None
 
@@ -261,6 +268,7 @@ def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: 
         objection.replied_on = day_of(acting.now)
 
 
+# Connects the process to the `Objection` row, so that the events of the reply task update the row.
 OBJECTION: Final[Binding[Objection]] = Binding(
     single_task(AGENCY_OBJECTION, REPLY, _REPLY_STEP_REASON, FixedRole(REPLY, _AGENCY_ROLE_REASON)),
     Objection.instance_id,

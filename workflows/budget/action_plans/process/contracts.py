@@ -1,4 +1,7 @@
-"""The actions of the processes `action-plan` and `action-cycle`, and the requirements for their diagrams."""
+"""The actions of the processes `action-plan` and `action-cycle`, and the requirements for their diagrams.
+
+Administrators can edit the diagrams. A contract names the steps (actions) that the code relies on, and their order.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from workflows.plans.schedule.contract import CYCLE_ACTIONS, CYCLE_REQUIREMENTS
 from workflows.processes.contracts import Action, Contract, Required
 
 OPEN: Final = Action("action.open", "open")
+# The planner calls on the offices to propose projects.
 CALL: Final = Action("action.call", "call")
 
 ACTION_PLAN: Final = Contract(

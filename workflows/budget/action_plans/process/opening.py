@@ -1,4 +1,8 @@
-"""Opens the action plans of a fiscal year in one step, and changes a plan's envelope."""
+"""Opens the action plans of a fiscal year in one step, and changes a plan's envelope.
+
+An action plan is the ranked budget request of a province or cluster, and its envelope is the budget that it can expect.
+A cycle groups the plans of one year under a shared schedule.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Copies one year of the development plan's projects into an action plan."""
+"""Copies one year of the development plan's projects into an action plan.
+
+The five-year development plan is the `source`, and the annual action plan is the budget request that picks projects
+from it. An `OfficeShare` is the part of the action plan that one office may edit.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +49,7 @@ class CandidateProject:
     """A project of the development plan that has not been picked yet."""
 
     item: Item[Project]
+    # The offices that lead the project.
     leads: list[Party]
     satang: int  # The amount that the project would request.
     ministry: str  # The budget source, if the project asks a ministry for money instead of the unit.
@@ -130,7 +135,7 @@ def _build_candidate(
     ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
     satang = sum(money.satang for money in unit_amounts or ministry_amounts)
     ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""
-    is_due = (
+    needs_money_this_year = (
         bool(satang)
         or not requested(activities)
         or any(_has_unreadable_amount(part, year) for part in (project, *activities))
@@ -140,7 +145,7 @@ def _build_candidate(
         leads=leads_of(project.body, activities),
         satang=satang,
         ministry=ministry,
-        is_due=is_due,
+        is_due=needs_money_this_year,
         namesake=namesake,
         unit=source.frame.unit,
     )
@@ -160,6 +165,7 @@ def _build_proposal(
         parties=tuple(dict.fromkeys((*candidate.leads, *project.body.parties))),
         provinces=tuple(sorted(provinces_served(source, project.uid))),
         typed=_unparsed_texts_for_year(project.body, year),
+        # Of the responses to automatic checks, only those about similar projects are copied.
         answers=tuple(answer for answer in project.body.answers if answer.likeness),
         stated_total=None,
         request=Request(from_plan=True, ministry=candidate.ministry, administration=is_administration),
@@ -169,13 +175,15 @@ def _build_proposal(
         return
     yield Item(uid=project.uid, body=body)
     activities = source.parts(project.uid, Activity)
-    due_uids = {
+    this_year_uids = {
         activity.uid
         for activity in activities
         if any(money.satang for money in requested([activity], year)) or _has_unreadable_amount(activity, year)
     }
     other_year_uids = {
-        activity.uid for activity in activities if due_uids and activity.uid not in due_uids and activity.body.money
+        activity.uid
+        for activity in activities
+        if this_year_uids and activity.uid not in this_year_uids and activity.body.money
     }
     for part in source.within(project.uid)[1:]:
         if other_year_uids.isdisjoint((part.uid, part.parent)):
@@ -210,6 +218,7 @@ def _has_unreadable_amount(item: Item[Body], year: int) -> bool:
 
 def _unparsed_texts_for_year(body: Body, year: int) -> tuple[Typed, ...]:
     """Drop the unreadable figures of other years and of the five-year total."""
+    # The field name of a yearly figure ends in its year, as in "money.2570".
     year_texts = (
         typed_text
         for typed_text in body.typed

@@ -1,4 +1,8 @@
-"""Changes the requests of one or many proposals, and withdraws proposals."""
+"""Changes the requests of one or many proposals, and withdraws proposals.
+
+A proposal is a project in an annual action plan. Its `Request` says in which list it asks for money, and holds the
+facts and evidence that the eligibility and readiness rules check.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,7 @@ from workflows.plans.errors import PlanNotFound
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The editable fields of a `Request`. `part` is 1 for a key project and 2 for any other.
 FIELDS: Final = ("part", "flagship", "ministry", "administration")
 MAX_MINISTRY_LENGTH: Final = 200
 MAX_NOTE_LENGTH: Final = 1000
@@ -55,6 +60,7 @@ class RequestEdit:
     """The values that a user changed in a request. Other fields keep any changes that colleagues made."""
 
     fields: Mapping[str, Any] = field(default_factory=dict)  # The keys are a subset of `FIELDS`.
+    # The changed answers to the eligibility questions, such as `works`, the main kind of work.
     facts: Mapping[str, Any] = field(default_factory=dict)
     added: Sequence[Evidence] = ()
     removed: Collection[str] = ()  # The `evidence_key` of each piece of evidence to remove.
@@ -94,6 +100,7 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
     if not edit.fields.keys() <= set(FIELDS):
         raise ContentRefused(f"Expected only the fields {FIELDS}, but got another.", field="request")
     with writing_parts(uow, plan_key) as copy:
+        # `share` is set for an office that may edit only its own proposals. Planners have none.
         if copy.share and "administration" in edit.fields:
             raise NotAuthorized("Expected a planner to mark the administration budget.", act="write_content")
         for uid in uids:

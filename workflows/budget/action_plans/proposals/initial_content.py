@@ -1,4 +1,8 @@
-"""Starts an action plan's content from a sealed edition of the development plan."""
+"""Starts an action plan's content from a sealed (read-only) edition of the development plan.
+
+That edition is the source. The action plan copies its structure, which is the development issues, programmes and
+indicators. The `AnnualBasis` object records the source and the envelope, which is the budget that the unit can expect.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """The commands that change the ranked list, and the errors with which they refuse a change.
 
-Each command locks the plan, and refuses a page whose `version` of the list is outdated.
+The ranked list orders the projects of an annual action plan by priority, until the committee's resolution seals
+(freezes) it. Each command locks the plan, and refuses a page whose `version` of the list is outdated.
 """
 
 from __future__ import annotations
@@ -167,6 +168,7 @@ def _with_amount(content: Content, project: Item[Project], activity: Item[Activi
     if satang == sum(requested_by_index.values()):
         return activity
     if requested_by_index:
+        # A total in whole baht is divided into whole baht.
         shares = apportion(
             satang, list(requested_by_index.values()), 1 if satang % SATANG_PER_BAHT else SATANG_PER_BAHT
         )

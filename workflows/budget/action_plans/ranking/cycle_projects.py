@@ -1,4 +1,7 @@
-"""Lists the projects that the units of a cycle have submitted, with their screening results."""
+"""Lists the projects that the units of a cycle have submitted, with their screening results.
+
+National screening rates each activity as Y1 (supported), Y2 (in reserve for money that becomes free) or unsupported.
+"""
 
 from __future__ import annotations
 
@@ -32,8 +35,9 @@ class CycleProjectFilter:
 
     text: str = ""  # words of the project's or the office's name
     area: str = ""  # a region, a cluster with its provinces, or a province
+    # The part of the action plan: 1 for key projects and 2 for the others.
     part: int | None = None
-    outcome: str = ""  # An `ScreeningOutcome` or `UNSCREENED`, which at least one activity must have.
+    outcome: str = ""  # A `ScreeningOutcome` or `UNSCREENED`, which at least one activity must have.
 
 
 class CycleTotals(NamedTuple):

@@ -1,6 +1,7 @@
 """Checks all projects of an action plan against the decision tables.
 
-The results are stored in the content file at every save, shown on pages, and enforced when an edition is sealed.
+The tables decide whether a project is eligible and ready for funding. The results are stored in the content file at
+every save, shown on pages, and enforced when an edition is sealed (made read-only for submission).
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The range within which a unit's total request should lie. A total outside it only causes a warning."""
+"""The range within which a unit's total request should lie.
+
+A decision table states the range as percentages of the envelope, which is the budget that the unit can expect. A total
+outside the range only causes a warning.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Lets a planner override blocking rules, and declare the facts of many projects at once."""
+"""Lets a planner override blocking rules, and declare the facts of many projects at once.
+
+The eligibility rules of an action plan read the facts that are declared for a project: its main kind of work (`works`)
+and some flags. An override is stored as an `Answer` of the project, with the rule result's key in `field` and the
+covered amount in `about`.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +51,7 @@ def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None
     return True
 
 
-def override_rule(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int, reason: str) -> None:
+def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, amount: int, reason: str) -> None:
     """Let a project go ahead despite a blocking result. `amount` is the request that the actor saw.
 
     Raises:
@@ -63,7 +68,10 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount:
         tables = tables_at(uow.session, pinned_version(uow.session, copy.document.cycle_id))
         check = check_projects(tables, copy.part(uid)).get(uid)
         result = (
-            next((rule_result for rule_result in check.results if rule_result.key == key and rule_result.blocks), None)
+            next(
+                (rule_result for rule_result in check.results if rule_result.key == result_key and rule_result.blocks),
+                None,
+            )
             if check
             else None
         )
@@ -75,21 +83,21 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount:
             return
         answer = Answer(
             code=OVERRIDE,
-            field=key,
+            field=result_key,
             about=str(check.amount),
             reason=reason,
             by=uow.actor.id,
             capacity=uow.actor.capacity,
             on=uow.now.astimezone(BANGKOK).date(),
         )
-        copy.change(uid, replace(project, answers=(*_answers_without_override(project, key), answer)))
+        copy.change(uid, replace(project, answers=(*_answers_without_override(project, result_key), answer)))
 
 
-def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, key: str) -> None:
+def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, result_key: str) -> None:
     """Remove an override, if the project still has it."""
     with writing(uow, plan_key) as copy:
         project = _require_project(copy, uid)
-        copy.change(uid, replace(project, answers=_answers_without_override(project, key)))
+        copy.change(uid, replace(project, answers=_answers_without_override(project, result_key)))
 
 
 def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
@@ -120,5 +128,5 @@ def _require_project(copy: WorkingCopy, uid: str) -> Project:
     return item.body
 
 
-def _answers_without_override(project: Project, key: str) -> tuple[Answer, ...]:
-    return tuple(answer for answer in project.answers if (answer.code, answer.field) != (OVERRIDE, key))
+def _answers_without_override(project: Project, result_key: str) -> tuple[Answer, ...]:
+    return tuple(answer for answer in project.answers if (answer.code, answer.field) != (OVERRIDE, result_key))

@@ -1,4 +1,9 @@
-"""Evaluates the eligibility and readiness tables for one project."""
+"""Evaluates the eligibility and readiness tables for one project.
+
+These DMN decision tables say whether a project may request money, and which evidence it needs. A planner can override a
+blocking result. The override is stored as an `Answer`, with the result's key in `field` and the covered amount in
+`about`.
+"""
 
 from __future__ import annotations
 
@@ -20,11 +25,13 @@ from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 OVERRIDE: Final = "rule"
 """The code of an override among a project's answers."""
+# Used when a table cannot be evaluated. The texts say so, and suggest fixing the table or recording an override.
 _TABLE_FAILURE_ROW: Final = {
     "message": "ตารางหลักเกณฑ์ตรวจโครงการนี้ไม่ได้",
     "remedy": "แจ้งผู้ดูแลระบบให้แก้ตาราง หรือตรวจเองแล้วบันทึกการยกเว้น",
     "blocks": True,
 }
+# "This evidence is still missing."
 _MISSING_EVIDENCE_REMEDY: Final = "ยังไม่มีหลักฐานนี้"
 
 
@@ -61,6 +68,7 @@ class ProjectCheck:
     """The results of the eligibility and readiness tables for one project."""
 
     amount: Satang = 0
+    # Whether the proposer has declared the main kind of work (`works`).
     is_answered: bool = False
     results: tuple[RuleResult, ...] = ()
     evidence: tuple[RequiredEvidence, ...] = ()
@@ -109,6 +117,7 @@ def evaluate_project(tables: RuleTables, content: Content, project: Item[Project
     supplied_topics = frozenset(evidence.topic for evidence in request.evidence)
     amount = requested_amount(content, project)
     facts = tuple(inputs.items())
+    # A table that ignores the amount gets 0, so that projects with the same facts share a cache entry.
     eligibility, readiness = (
         _evaluate_table(table, facts, amount if "amount" in table.mentioned else 0)
         for table in (tables.eligibility, tables.readiness)

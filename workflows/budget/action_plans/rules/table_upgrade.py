@@ -1,4 +1,7 @@
-"""Moves a cycle to newer decision tables, and previews what that changes."""
+"""Moves a cycle to newer decision tables, and previews what that changes.
+
+A cycle is one year's round of action plans. It is pinned to one version of the tables that check the projects.
+"""
 
 from __future__ import annotations
 

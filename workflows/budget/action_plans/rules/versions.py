@@ -1,4 +1,8 @@
-"""Finds the version of the decision tables that applies to a cycle or a sealed edition."""
+"""Finds the version of the decision tables that applies to a cycle or a sealed edition.
+
+A cycle of action plans is pinned to one version, so that a deployment does not change its rules. A sealed (read-only)
+edition of a plan stores the version with which it was checked.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Records screening results and passes them on to the budget year."""
+"""Records screening results and passes them on to the budget year.
+
+Screening is the national review that decides how much of each activity's request is supported.
+"""
 
 from __future__ import annotations
 
@@ -63,6 +66,8 @@ def record_results(
     revision: int | None = None,
 ) -> int:
     """Append the results that differ from the current ones, and return how many were appended.
+
+    `results` is keyed by activity uid. `source` names the letter, meeting or file that states them.
 
     `edition` and `revision` identify the state that the user saw. A result that a colleague has changed since then is
     rejected.

@@ -11,16 +11,27 @@ from workflows.core.errors import DomainError
 class ScreeningProblem(StrEnum):
     """The reason why a row of the entry grid or of an imported file is invalid."""
 
+    # The row names no submitted project or activity.
     UNKNOWN = "unknown"
+    # The name matches several projects or activities.
     AMBIGUOUS = "ambiguous"
+    # Another row has a result for the same activity.
     REPEATED = "repeated"
+    # The outcome is missing or not recognised.
     OUTCOME = "outcome"
+    # The row states two different outcomes.
     BOTH = "both"
+    # The supported amount is unreadable or not positive.
     AMOUNT = "amount"
+    # The amount exceeds the request.
     TOO_MUCH = "too_much"
+    # An unsupported activity has an amount.
     UNSUPPORTED_AMOUNT = "unsupported_amount"
+    # The row cuts a project with several activities without naming the activity.
     UNDIVIDED = "undivided"
+    # The reason is too long.
     REASON = "reason"
+    # A colleague has changed the result since the page was loaded.
     CHANGED = "changed"
 
 

@@ -1,4 +1,8 @@
-"""Connects screening lists to the import flow, and writes the sheet to fill in."""
+"""Connects screening lists to the import flow, and writes the sheet to fill in.
+
+A screening list rates each activity of a submitted action plan as Y1 (supported), Y2 (in reserve) or unsupported. The
+`scope` of its `StoredImport` is the plan's document id. A revision is the number of results that have been entered.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 THAI_OUTCOMES: Final = {Y1: "Y1", Y2: "Y2", UNSUPPORTED: "ไม่สนับสนุน"}
+# Rank, project, activity, requested baht, outcome, supported baht, reason and uid.
 _HEADINGS: Final = (
     "ลำดับ",
     "โครงการ",
@@ -118,4 +123,5 @@ def results_sheet(submission: SubmittedActionPlan, results: Mapping[str, Screeni
         for activity in project.activities
         for result in [results.get(activity.uid, NO_RESULT)]
     )
+    # The outcome column gets a drop-down list.
     return ExportSheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})

@@ -1,4 +1,8 @@
-"""Shares one letter between an action plan's screening results and the paper record of the same review."""
+"""Finds the letter number to suggest when the national review of an action plan is recorded.
+
+One official letter often states both the screening results and the decision. Planners enter these in two places, and
+each suggests the number that was entered in the other.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +18,7 @@ from workflows.core.letter_numbers import is_same_letter_number
 from workflows.plans.models import Document
 from workflows.plans.models.paper_record import PaperRecord, PaperRecordKind
 
+# Matches the number of an official letter, such as "นร 0716/4821".
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2}\.? ?\d{4}[\d.]* ?/ ?(?:ว\.? ?)?\d+")
 
 

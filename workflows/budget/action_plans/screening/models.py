@@ -22,5 +22,6 @@ class ScreeningEntry(Base):
     reason: Mapped[Txt]
     source: Mapped[Txt]  # the letter, meeting or file
     actor: Mapped[Txt]
+    # The position in which the actor was working.
     capacity: Mapped[Txt]
     at: Mapped[Moment]

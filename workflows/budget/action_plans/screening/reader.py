@@ -1,7 +1,8 @@
 """Reads a list of screening results against the submitted projects.
 
-The reader recognises headings and outcomes as people write them, and finds the project or activity that each row names.
-Names that are only similar never match.
+National screening gives each activity an outcome: Y1 (funded), Y2 (in reserve) or unsupported. The reader recognises
+headings and outcomes as people write them, and finds the project or activity that each row names. Names that are only
+similar never match.
 """
 
 from __future__ import annotations
@@ -48,6 +49,7 @@ from workflows.imports.readers.tables import SheetColumn, SheetTable, find_table
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_money, read_number
 from workflows.imports.readers.values.areas import province_code
 
+# Matches a bullet, numbering, and the Thai words for "project" and "activity" at the start of a name.
 _PREFIX: Final = re.compile(
     r"^[-–•'\s]*(?:\(?\d{1,4}(?:\.\d+)+\.?|\(?\d{1,4}[.)])?\s*"
     r"(?:(?:โครงการ|กิจกรรม(?:หลัก|ย่อย)?)(?:\s*ที่\s*[\d.]+)?[\s:]*){0,2}"
@@ -58,11 +60,13 @@ _IMPLAUSIBLE_CUT: Final = 500  # An amount that is this many times below its req
 _TICKS: Final = frozenset("✓✔√☑/xXüP\uf0fc\uf050")  # including the ticks of the Wingdings fonts
 _TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand|sub)? ?total", re.IGNORECASE)
 _GRAND_TOTAL: Final = re.compile(r"ทั้งสิ้น|ทั้งหมด|grand", re.IGNORECASE)
+# Matches a heading that groups projects by issue, strategy, programme, approach, part or province.
 _GROUP_HEADING: Final = re.compile(r"[\d. ]*(?:ประเด็น|ยุทธศาสตร์|แผนงาน|แนวทาง|ส่วนที่|(?:กลุ่ม)?จังหวัด)")
 OUTCOME_COLUMNS: Final = {"funded": Y1, "reserve": Y2, "unsupported": UNSUPPORTED}
 _UNSUPPORTED_PATTERN: Final = (
     "ไม่(?:เห็นควร|ควร|ได้รับ|ให้)?(?:การ)?(?:สนับสนุน|ผ่าน|เห็นชอบ|อนุมัติ|จัดสรร)|เห็นควรไม่|unsupported|notsupported"
 )
+# The headings of each field. "mark" is the activity's uid in a prefilled sheet, and "number" is the project's rank.
 _HEADING_PATTERNS: Final = {
     "mark": r"^(?:รหัสอ้างอิง|reference)",
     "remark": r"^(?:เหตุผล|หมายเหตุ|ความเห็น|ข้อสังเกต|reason|remark|note|comment)",
@@ -91,6 +95,7 @@ def outcome_in(text: str) -> str:
     """Return the one outcome that a text names, or an empty string."""
     plain = plain_heading(text)
     outcomes = [outcome for outcome, pattern in _OUTCOME_PATTERNS.items() if re.search(pattern, plain)]
+    # A text with "ไม่" (not) never means Y1 or Y2.
     return outcomes[0] if len(outcomes) == 1 and (outcomes[0] == UNSUPPORTED or "ไม่" not in plain) else ""
 
 
@@ -179,6 +184,7 @@ class RowMatcher:
                 for candidate in projects
                 if candidate.project and str(candidate.project.rank) == rank.rstrip(".")
             ]
+            # "โครงการ" means project, and "กิจกรรม" means activity.
             may_be_activity = not activity and not same_rank and not (projects and "โครงการ" in name)
             if (
                 may_be_activity
@@ -228,7 +234,7 @@ class ScreeningLine:
 class _MatchedRow:
     row: SheetRow
     match: RowMatch
-    section: str  # The outcome that a heading above the row names.
+    section: str  # The outcome that a heading or the project's row above this row names.
 
 
 def read_screening(
@@ -323,6 +329,8 @@ class _ScreeningTableReader:
                 self._text(row, field_name) for field_name in ("mark", "name", "activity", "number")
             )
             texts.sort(key=(name or activity).__ne__)  # The name comes first, wherever its column is.
+            # "TH-nn" is a province. A name with "กลุ่ม" is a cluster, whose rows must not match the province's
+            # projects.
             if (province_name := self._text(row, "province")) and re.fullmatch(r"TH-\d\d", unit):
                 province = province_code(province_name) or ("" if "กลุ่ม" in province_name else unit)
             should_match = province == unit and (uid or name or activity)
@@ -386,14 +394,17 @@ class _ScreeningTableReader:
             return ScreeningProblem.UNSUPPORTED_AMOUNT
         return (outcome, self._amount_field) if outcome else ScreeningProblem.OUTCOME
 
-    def _decide_scale(self, name: str, records: Sequence[_MatchedRow]) -> int:
+    def _decide_scale(self, field_name: str, records: Sequence[_MatchedRow]) -> int:
         """Return a column's multiplier, such as 1,000 for thousands of baht.
 
         The preview asks the user about the unit if the amounts would be far below the requests.
         """
         table = self._table
-        column = self._columns[name]
-        notes = [*(self._text(row, name) for row in table.rows[:1]), *table.above]  # A row of units may come first.
+        column = self._columns[field_name]
+        notes = [
+            *(self._text(row, field_name) for row in table.rows[:1]),
+            *table.above,
+        ]  # A row of units may come first.
         stated_scale = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
         scale = stated_scale or 1
         choice = InterpretationChoice(
@@ -405,9 +416,10 @@ class _ScreeningTableReader:
             origin=ChoiceOrigin.FILE if stated_scale else ChoiceOrigin.ASSUMED,
             source=table.heading_cell(column.at),
         )
+        # Each entry holds the request divided by the amount in the cell, and that amount.
         ratios = []
         for record in records:
-            value = self._value(record.row, name)
+            value = self._value(record.row, field_name)
             satang = read_money(value, scale=scale) or (read_number(value) or 0) * scale * SATANG_PER_BAHT
             if satang > 0 and not record.match.problem:
                 ratios.append(
@@ -419,7 +431,7 @@ class _ScreeningTableReader:
             choice = self._interpreter.decide(choice)
         return _SCALES.get(choice.value) or int(choice.value)
 
-    def _check_total(self, name: str, records: Sequence[_MatchedRow]) -> None:
+    def _check_total(self, field_name: str, records: Sequence[_MatchedRow]) -> None:
         """Check a column against its total row, if exactly one row can be the total of the table."""
         grand_totals = [
             row
@@ -431,15 +443,19 @@ class _ScreeningTableReader:
             and records
             and (grand_totals or rows[0].number > records[-1].row.number)
         ):
-            self._add_sum_check(name, rows[0], records, is_partial=False)
+            self._add_sum_check(field_name, rows[0], records, is_partial=False)
 
-    def _add_sum_check(self, name: str, total: SheetRow, records: Sequence[_MatchedRow], *, is_partial: bool) -> None:
-        if (stated := self._money(total, name)) is not None:
-            row_sum = sum(self._money(record.row, name) or 0 for record in records)
-            tolerance = sum(self._rounding_tolerance(row, name) for row in (total, *(record.row for record in records)))
+    def _add_sum_check(
+        self, field_name: str, total: SheetRow, records: Sequence[_MatchedRow], *, is_partial: bool
+    ) -> None:
+        if (stated := self._money(total, field_name)) is not None:
+            row_sum = sum(self._money(record.row, field_name) or 0 for record in records)
+            tolerance = sum(
+                self._rounding_tolerance(row, field_name) for row in (total, *(record.row for record in records))
+            )
             check = Check(
                 kind=CheckKind.MONEY,
-                source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
+                source=CellRef(self._table.sheet.name, total.number, self._columns[field_name].at),
                 stated=to_baht(stated),
                 read=to_baht(row_sum),
                 tolerance=to_baht(tolerance),
@@ -447,32 +463,40 @@ class _ScreeningTableReader:
             )
             self._interpreter.checks.append(check)
 
-    def _rounding_tolerance(self, row: SheetRow, name: str) -> int:
+    def _rounding_tolerance(self, row: SheetRow, field_name: str) -> int:
         """Return the satang that are lost when millions are printed with the usual four decimals."""
-        return 50 * SATANG_PER_BAHT if self._scales[name] == _SCALES["million"] and self._is_filled(row, name) else 0
+        return (
+            50 * SATANG_PER_BAHT
+            if self._scales[field_name] == _SCALES["million"] and self._is_filled(row, field_name)
+            else 0
+        )
 
     def _place(self, row: SheetRow) -> RowLocation:
         return RowLocation(self._table.sheet.name, row.number)
 
-    def _value(self, row: SheetRow, name: str) -> Value:
-        if name not in self._columns:
+    def _value(self, row: SheetRow, field_name: str) -> Value:
+        if field_name not in self._columns:
             return None
-        index = self._columns[name].at
+        index = self._columns[field_name].at
         value = row.values[index] if index < len(row.values) else None
-        if value is None and (row.number, index) in self._merged and name in ("result", "remark", "supported", "money"):
+        if (
+            value is None
+            and (row.number, index) in self._merged
+            and field_name in ("result", "remark", "supported", "money")
+        ):
             # An amount that is merged over several rows must not be read as empty, which means "as requested".
-            return self._merged[row.number, index] if name in ("result", "remark") else "?"
+            return self._merged[row.number, index] if field_name in ("result", "remark") else "?"
         return value
 
-    def _text(self, row: SheetRow, name: str) -> str:
-        text = unescape(tidy(format_cell_value(self._value(row, name))))
-        return "" if name in ("activity", "remark") and not text.strip("-–") else text
+    def _text(self, row: SheetRow, field_name: str) -> str:
+        text = unescape(tidy(format_cell_value(self._value(row, field_name))))
+        return "" if field_name in ("activity", "remark") and not text.strip("-–") else text
 
-    def _money(self, row: SheetRow, name: str) -> int | None:
-        return read_money(self._value(row, name), scale=self._scales[name])
+    def _money(self, row: SheetRow, field_name: str) -> int | None:
+        return read_money(self._value(row, field_name), scale=self._scales[field_name])
 
-    def _is_filled(self, row: SheetRow, name: str) -> bool:
-        value = self._value(row, name)
+    def _is_filled(self, row: SheetRow, field_name: str) -> bool:
+        value = self._value(row, field_name)
         return not is_blank_cell(value) and read_money(value) != 0
 
 

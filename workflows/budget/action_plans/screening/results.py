@@ -1,4 +1,8 @@
-"""Reads and validates screening results."""
+"""Reads and validates screening results.
+
+National screening rates each activity of a submitted action plan as Y1 (supported), Y2 (in reserve for money that
+becomes free) or unsupported. Y1 and Y2 have an amount in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 

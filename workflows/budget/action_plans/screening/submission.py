@@ -25,6 +25,7 @@ class RequestedActivity(NamedTuple):
     uid: str
     name: str
     satang: int
+    # The project's name.
     project: str
 
     @property
@@ -74,9 +75,9 @@ class SubmittedActionPlan:
 
 def find_submission(session: Session, document: Document) -> SubmittedActionPlan | None:
     """Return the last submission of an action plan, if there is one."""
-    reached = PlanMilestones(None, document.submitted_at)
+    milestones = PlanMilestones(None, document.submitted_at)
     for edition, file in reversed(contents_of(session, document) if document.is_action_plan else []):
-        if reached.stage_of(edition) is EditionAccessStage.SUBMITTED:
+        if milestones.stage_of(edition) is EditionAccessStage.SUBMITTED:
             return SubmittedActionPlan(edition, from_file(bytes_of(session, file)))
     return None
 

@@ -1,4 +1,8 @@
-"""Undoes an import of screening results by appending the earlier results again."""
+"""Undoes an import of screening results by appending the earlier results again.
+
+A screening result says how much of an activity's request the national review supports. The `scope` of the stored import
+is the action plan's document id.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,8 @@ if TYPE_CHECKING:
 
 
 class _ResultChange(NamedTuple):
+    """An activity's result before the import, directly after it, and now."""
+
     uid: str
     name: str
     before: ScreeningResult

@@ -1,6 +1,7 @@
 """Prints the documents of an action plan's edition.
 
-The documents include the form จ.1-1 for one year, with each project's request and readiness.
+An action plan is a unit's annual budget request. Its documents are the ranked list, the requests to ministries, the
+project briefs (form จ.1-1) and a book that combines them. The imprint identifies the edition on the printed pages.
 """
 
 from __future__ import annotations
@@ -49,25 +50,25 @@ class AnnualPrinter:
 
     def print(self, document_kind: AnnualDocument, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
-        lists = self._lists
+        sections = self._lists
         style = self._style
         blocks: list[Block]
         if document_kind is AnnualDocument.BOOK:
             if suffix != "xlsx":
                 return self._print_book(suffix)
             blocks = [
-                *lists.direction(),
-                *lists.ranking(),
-                *(Heading(self._title(AnnualDocument.MINISTRIES)), *lists.ministries()),
-                *(Heading(self._title(AnnualDocument.BRIEFS)), briefs_as_grid(build_briefs(lists))),
+                *sections.direction(),
+                *sections.ranking(),
+                *(Heading(self._title(AnnualDocument.MINISTRIES)), *sections.ministries()),
+                *(Heading(self._title(AnnualDocument.BRIEFS)), briefs_as_grid(build_briefs(sections))),
             ]
         elif document_kind is AnnualDocument.BRIEFS:
-            forms = replace(self._forms, briefs=build_briefs(lists, project))
+            forms = replace(self._forms, briefs=build_briefs(sections, project))
             if forms.briefs and suffix != "xlsx":
                 return as_pdf(forms, style, self._file) if suffix == "pdf" else as_word(forms, style)
             blocks = [briefs_as_grid(forms.briefs)]
         else:
-            blocks = [*(lists.ranking() if document_kind is AnnualDocument.RANKING else lists.ministries())]
+            blocks = [*(sections.ranking() if document_kind is AnnualDocument.RANKING else sections.ministries())]
         return print_report(self._report(document_kind, blocks), suffix, style, self._forms)
 
     def _title(self, document_kind: AnnualDocument) -> str:
@@ -79,13 +80,14 @@ class AnnualPrinter:
         return PrintableReport(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
 
     def _print_book(self, suffix: str) -> bytes:
-        lists = self._lists
+        sections = self._lists
         style = self._style
         imprint = self._forms.imprint
         briefs = build_briefs(self._lists)
-        chapters = {"เป้าหมายและประเด็นการพัฒนา": lists.direction(), "โครงการและงบประมาณ": lists.ranking()}
-        if lists.to_ministries.rows:
-            chapters[self._title(AnnualDocument.MINISTRIES)] = lists.ministries()
+        # The chapters are "Goals and development issues" and "Projects and budget".
+        chapters = {"เป้าหมายและประเด็นการพัฒนา": sections.direction(), "โครงการและงบประมาณ": sections.ranking()}
+        if sections.to_ministries.rows:
+            chapters[self._title(AnnualDocument.MINISTRIES)] = sections.ministries()
         passages: list[Passage] = []
         for number, (title, blocks) in enumerate(chapters.items(), 1):
             passages.append(heading(f"บทที่ {style.number(number)} {title}", 1))
@@ -94,7 +96,7 @@ class AnnualPrinter:
         book = Book(
             forms=replace(self._forms, briefs=briefs),
             title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
-            cover=[lists.wording.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
+            cover=[sections.wording.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
             contents="สารบัญ",
             passages=[replace(passage, landscape="chosen") for passage in passages],
             appendices=[Appendix(f"ภาคผนวก {self._title(AnnualDocument.BRIEFS)}", briefs)] if briefs else [],
@@ -132,17 +134,18 @@ def read_edition(session: Session, document: Document, edition: Edition, file: b
     return PrintableEdition(file, load_annual_facts(session, document, edition, from_file(file)))
 
 
-def build_briefs(lists: AnnualSections, project_uid: str = "") -> list[Sheet]:
+def build_briefs(sections: AnnualSections, project_uid: str = "") -> list[Sheet]:
     """Return the project briefs in rank order, followed by the briefs of requests to ministries.
 
     A `project_uid` limits the result to that project.
     """
-    wording = lists.wording
-    layout = parse_layout(lists.wording.style.layout)
+    wording = sections.wording
+    layout = parse_layout(sections.wording.style.layout)
     sheets = []
-    for row in (*lists.ranked.rows, *lists.ranked.administration, *lists.to_ministries.rows):
+    for row in (*sections.ranked.rows, *sections.ranked.administration, *sections.to_ministries.rows):
         if project_uid and row.uid != project_uid:
             continue
+        # A request to a ministry is numbered after its form, such as จ.3-1.
         number = wording.style.number(f"{wording.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
         sheet = build_brief_sheet(layout, FieldSubject(wording, row.item.body.name, number, [row.item], row.item))
         if row.request.ministry:
@@ -153,11 +156,12 @@ def build_briefs(lists: AnnualSections, project_uid: str = "") -> list[Sheet]:
             kind = ADMINISTRATION
         if row.request.flagship:
             kind += " (โครงการสำคัญ)"
+        # The extra rows state the type of request, this year's amount, the readiness and the rule results.
         extra_cells = {
             "ประเภทคำขอ": Cell(kind),
             "วงเงินที่ขอในปีนี้ (บาท)": Cell(wording.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
-            "ความพร้อม": Cell(join_distinct(_describe_readiness(lists, row)) or NOTHING),
-            "ผลการตรวจหลักเกณฑ์": Cell(join_distinct(_describe_rule_results(lists, row)) or NOTHING),
+            "ความพร้อม": Cell(join_distinct(_describe_readiness(sections, row)) or NOTHING),
+            "ผลการตรวจหลักเกณฑ์": Cell(join_distinct(_describe_rule_results(sections, row)) or NOTHING),
         }
         (table,) = sheet.tables
         rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in extra_cells.items())]
@@ -179,8 +183,9 @@ def briefs_as_grid(briefs: Sequence[Sheet]) -> ReportTable:
     return ReportTable([ReportColumn("ลำดับ", 6), ReportColumn("หัวข้อ", 24), ReportColumn("รายละเอียด", 80)], rows)
 
 
-def _describe_readiness(lists: AnnualSections, row: RankedProject) -> Iterator[str]:
-    check = lists.facts.checks.get(row.uid)
+def _describe_readiness(sections: AnnualSections, row: RankedProject) -> Iterator[str]:
+    """Yield a Thai line for each piece of evidence that was supplied or is still missing."""
+    check = sections.facts.checks.get(row.uid)
     requirements = check.evidence if check else ()
     labels = {requirement.kind: requirement.label for requirement in requirements}
     for evidence in row.request.evidence:
@@ -188,8 +193,9 @@ def _describe_readiness(lists: AnnualSections, row: RankedProject) -> Iterator[s
     yield from (f"{requirement.label}: ยังไม่มีหลักฐาน" for requirement in requirements if not requirement.supplied)
 
 
-def _describe_rule_results(lists: AnnualSections, row: RankedProject) -> Iterator[str]:
-    if (check := lists.facts.checks.get(row.uid)) is None:
+def _describe_rule_results(sections: AnnualSections, row: RankedProject) -> Iterator[str]:
+    """Yield Thai lines that say whether the project passes the rules, with each problem or override."""
+    if (check := sections.facts.checks.get(row.uid)) is None:
         return
     if check.status == "passed":
         yield "ผ่านหลักเกณฑ์"
@@ -197,8 +203,8 @@ def _describe_rule_results(lists: AnnualSections, row: RankedProject) -> Iterato
         yield "ยังไม่ได้ระบุลักษณะโครงการ จึงยังตรวจไม่ครบ"
     for result in check.results:
         if override := result.override:
-            name = lists.facts.names.get(override.by, override.by)
-            day = lists.wording.style.day(override.on)
+            name = sections.facts.names.get(override.by, override.by)
+            day = sections.wording.style.day(override.on)
             yield f"ยกเว้น: {result.message} เหตุผล: {override.reason} ({name}, {day})"
         else:
             yield f"{'ไม่ผ่าน' if result.blocks else 'ควรตรวจสอบ'}: {result.message}"

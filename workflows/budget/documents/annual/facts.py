@@ -27,8 +27,11 @@ class AnnualFacts:
 
     checks: Mapping[str, ProjectCheck]
     names: Mapping[str, str]  # The names of the people who recorded overrides.
+    # The range within which the total request should lie.
     allowed: EnvelopeRange | None
+    # The national screening results, by activity uid.
     results: Mapping[str, ScreeningResult] = field(default_factory=dict)
+    # The ministries' answers, by project uid.
     answers: Mapping[str, MinistryAnswer] = field(default_factory=dict)
     as_of: dt.date | None = None
 

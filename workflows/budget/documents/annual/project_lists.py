@@ -1,4 +1,9 @@
-"""The sections of an action plan's lists and book."""
+"""Builds the Thai headings and tables of an action plan's printed lists and book.
+
+An action plan ranks a year's projects against the envelope, which is the budget that the unit can expect. A row's
+`running` is the cumulative request up to that row. National screening later rates each activity as Y1 (supported), Y2
+(in reserve) or unsupported.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +27,7 @@ from workflows.plans.documents.rendering.fields import FieldSubject
 from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, target_of
 from workflows.plans.documents.reports.model import Block, Heading, ReportColumn, ReportTable, Value
 
+# "Administration budget". It is listed with the projects, but has no rank.
 ADMINISTRATION: Final = "งบบริหารจัดการ"
 _TOTAL: Final = "รวมทั้งสิ้น"
 _RANK: Final = ReportColumn("ลำดับ", 7)
@@ -149,6 +155,7 @@ class AnnualSections:
             )
 
     def _totals(self) -> Iterator[Block]:
+        """Yield the totals of the plan's parts, and compare the request with the envelope and its expected range."""
         ranked = self.ranked
         counts = Counter(row.request.part for row in self.ranked.rows)
         rows: list[list[Value]] = [
@@ -184,6 +191,7 @@ class AnnualSections:
                 )
 
     def _remarks(self, row: RankedProject) -> str:
+        """Return the remarks that apply: administration, flagship, over the envelope, overridden or blocked."""
         check = self.facts.checks.get(row.uid)
         remarks = {
             ADMINISTRATION: row.rank is None,
@@ -195,6 +203,7 @@ class AnnualSections:
         return join_distinct(text for text, applies in remarks.items() if applies)
 
     def _overrides(self) -> Iterator[Block]:
+        """Yield the table of overridden rules, with each override's reason, author and date."""
         checks = self.facts.checks
         names = self.facts.names
         rows: list[list[Value]] = [
@@ -222,6 +231,7 @@ class AnnualSections:
             yield ReportTable([_RANK, _PROJECT, *columns], rows)
 
     def _screening(self) -> Iterator[Block]:
+        """Yield the table that divides each project's request by screening outcome. A cut counts as unsupported."""
         rows: list[list[Value]] = []
         total = Counter[str]()
         for row in self.unit_rows:

@@ -1,4 +1,4 @@
-"""Confirms suggested matches, and makes a project for a line that the plan does not have."""
+"""Confirms which activities a budget line pays for, and adds a project for a line that the plan lacks."""
 
 from __future__ import annotations
 
@@ -73,6 +73,7 @@ def add_project_for(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> Y
         raise BudgetChanged
     uid = f"line-{line_id}-{assigned.version}"
     area = Areas(year.unit, provinces_around(year.unit)).in_text(assigned.line.text, may_be_bare=False).area or ""
+    # The first `DISTRICT` digits of an area code identify the district.
     district = area[:DISTRICT] if area.isdecimal() else ""
     row = ProjectRow(uid, checked_text(name, "name", required=True), (), district=district)
     project = amend_project(uow, year_id, row)

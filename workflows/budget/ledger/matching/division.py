@@ -16,8 +16,8 @@ def divide_lines(lines: Sequence[StatementLine], targets: Sequence[MatchTarget])
     """
     unit = 1 if any(line.amount % SATANG_PER_BAHT for line in lines) else SATANG_PER_BAHT
     # Each line is divided by the activities' remaining quotas, so that rounding errors do not accumulate.
-    pool = sum(abs(line.amount) for line in lines)
-    quotas = _apportion(pool // unit, _weights(targets, pool))
+    total_satang = sum(abs(line.amount) for line in lines)
+    quotas = _apportion(total_satang // unit, _weights(targets, total_satang))
     shares = {}
     for line in lines:
         parts = _apportion(abs(line.amount) // unit, quotas)
@@ -27,10 +27,10 @@ def divide_lines(lines: Sequence[StatementLine], targets: Sequence[MatchTarget])
     return shares
 
 
-def _weights(targets: Sequence[MatchTarget], pool: int) -> dict[int, int]:
+def _weights(targets: Sequence[MatchTarget], total_satang: int) -> dict[int, int]:
     """Return the uncovered amounts as weights, or else the planned amounts, or else equal weights."""
     uncovered = {target.activity.id: target.open for target in targets}
-    if sum(uncovered.values()) >= pool:
+    if sum(uncovered.values()) >= total_satang:
         return uncovered
     planned = {target.activity.id: target.expected or 0 for target in targets}
     return next((weights for weights in (uncovered, planned) if all(weights.values())), dict.fromkeys(planned, 1))

@@ -1,4 +1,9 @@
-"""Groups the lines that are matched together, and proposes the activities of each group."""
+"""Groups the lines that are matched together, and proposes the activities of each group.
+
+The national budget does not list the plan's activities. Under a few broad "umbrella" projects, it lists named works,
+bundles of small works, and operating costs that several activities pool. A planner matches these lines with activities
+(the targets), and starts from the proposals made here.
+"""
 
 from __future__ import annotations
 
@@ -21,8 +26,9 @@ from workflows.budget.ledger.matching.suggestions import (
 )
 from workflows.budget.ledger.models import StatementLine
 
-# This pattern matches text that `folded` has normalised, so its words look misspelled.
+# Words for construction and purchases. They look misspelled because they match text that `folded` has normalised.
 _WORKS: Final = re.compile("กอสราง|ปรับปรุง|ขุด|ซอม|ติดตัง|ครุภัณฑ|จัดซิอ|บุรณะ|ถนน|เสริมผิว|ขยายเขต")
+# The theme of an umbrella project follows the word "ด้าน" (in the field of).
 _THEME_PREFIX: Final = re.compile(r"^.*?ด้าน(?:การ)?")
 _THEME_OVERLAP: Final = 0.25
 _MAX_COMBINATIONS: Final = 20_000
@@ -34,10 +40,12 @@ class LineGroup:
     """A single line, or the operating costs of one umbrella project."""
 
     kind: LineKind
+    # Whether the lines still have to be matched with activities.
     is_open: bool
     members: list[AssignedLine] = field(default_factory=list)
     proposed: Sequence[MatchTarget] = ()
     is_preselected: bool = False
+    # Codes for the evidence behind the proposal, such as "amount" or "text".
     reasons: Sequence[str] = ()
 
     @property
@@ -71,11 +79,11 @@ class LineGroup:
 
 
 def group_lines(
-    lines: Sequence[AssignedLine], targets: Sequence[MatchTarget], reopened: int | None = None
+    lines: Sequence[AssignedLine], targets: Sequence[MatchTarget], reopened_line_id: int | None = None
 ) -> list[LineGroup]:
     """Return the groups of lines with their proposals, unmatched groups first.
 
-    If `reopened` is the id of a pooled line, its group is matched again.
+    If `reopened_line_id` names a pooled line, its group is matched again.
     """
     matcher = ActivityMatcher(targets if any(member.remainder for member in lines) else [])
     clear_matches = matcher.clear_matches(lines)
@@ -88,7 +96,7 @@ def group_lines(
         key = (ComparableName(line.umbrella).key, is_open) if is_pooled else line.id
         group = groups.setdefault(key, LineGroup(kind, is_open))
         group.members.append(member)
-        group.is_open |= is_pooled and line.id == reopened
+        group.is_open |= is_pooled and line.id == reopened_line_id
         if line.id in clear_matches:
             group.propose([clear_matches[line.id]], matcher.suggest(line)[0].reasons)
     _Proposer(targets, matcher).propose([group for group in groups.values() if group.is_open])
@@ -189,6 +197,7 @@ class _Proposer:
         ]
 
     def _related(self, group: LineGroup, targets: Sequence[MatchTarget]) -> list[MatchTarget]:
+        """Return the targets whose project has the umbrella project's name, or else shares its theme."""
         umbrella = group.lines[0].umbrella
         name = ComparableName(umbrella).key
         theme = ComparableName(_THEME_PREFIX.sub("", umbrella)).trigrams

@@ -1,6 +1,7 @@
 """Pairs the lines that are the same in two statements.
 
-The order of the rows is ignored, and amounts are used only to distinguish lines with identical texts.
+A statement is a list of budget lines, such as the budget bill or act, and each line is listed under a broad "umbrella"
+project. The order of the rows is ignored, and amounts are used only to distinguish lines with identical texts.
 """
 
 from __future__ import annotations

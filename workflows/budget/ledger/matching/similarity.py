@@ -29,7 +29,9 @@ _PLACES: Final = {
 _PREFIX: Final = re.compile(r"^(?:โครงการ|กิจกรรม(?:หลัก|ยอย)?)")
 _ABBREVIATION: Final = re.compile(r"(?<![ก-๙.])[ตอจ]\.|(?:(?<![ก-๙.])ม\.|หมู่?ที่?)(?= ?\d)")
 _FULL_WORDS: Final = {"ต.": "ตำบล", "อ.": "อำเภอ", "จ.": "จังหวัด"}
+# Longer names are cut to this length for comparison.
 _MAX_NAME_LENGTH: Final = 600
+# The number of index entries that one search may read.
 _MAX_VISITS: Final = 1_000
 _MAX_CANDIDATES: Final = 12
 
@@ -74,7 +76,7 @@ class ComparableName:
         return any(values.isdisjoint(other.marks.get(kind, values)) for kind, values in self.marks.items())
 
     def shared_marks(self, other: ComparableName) -> set[str]:
-        """Return the kinds of mark that the names have in common: `number`, `place`, both or neither."""
+        """Return what both names mention: the same `number`, the same `place`, both or neither."""
         kinds = (kind for kind, values in self.marks.items() if not values.isdisjoint(other.marks.get(kind, ())))
         return {"number" if kind in _NUMBERS else "place" for kind in kinds}
 

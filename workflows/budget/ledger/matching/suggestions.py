@@ -1,4 +1,8 @@
-"""Suggests the activities that a line pays for. Nothing here is stored until a person confirms it."""
+"""Suggests the activities that a line of the national budget pays for.
+
+A suggestion's score is the similarity of the names plus a weight for each other piece of evidence. Nothing here is
+stored until a person confirms it.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,8 @@ from workflows.core.money import MILLION_BAHT
 from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.vocabulary.budget_names import folded
 
-# These patterns match text that `folded` has normalised, so their words look misspelled.
+# These patterns match "unit price below N million", types of operating cost, and the administration budget. Their words
+# look misspelled because they match text that `folded` has normalised.
 _BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลาน")
 _POOLED: Final = re.compile("วัสดุ|คา(?:วัสดุ|ตอบแทน|ใชสอย|จางเหมา|เบิยเลิยง|เชา|สาธารณุปโภค|โฆษณา|รับรอง|ใชจายในการสัมมนา)")
 _ADMINISTRATION: Final = re.compile("บริหารงาน(?:กลุม)?จังหวัดแบบบุรณาการ")
@@ -76,7 +81,7 @@ class MatchTarget:
 
     @property
     def is_planned(self) -> bool:
-        """Whether the budget should fund the activity, because it is active and either Y1 or not screened."""
+        """Whether the budget should fund the activity: it is active, and is supported (Y1) or not yet screened."""
         return self.activity.state == ProjectState.ACTIVE and self.activity.outcome in (None, ScreeningOutcome.Y1)
 
     @cached_property
@@ -150,7 +155,7 @@ class ActivityMatcher:
         A match is unambiguous if it scores well above the line's next activity and above the activity's next line.
         """
         claims: defaultdict[MatchTarget, list[tuple[float, int]]] = defaultdict(list)
-        leading = set()
+        confident_line_ids = set()
         for assigned in lines:
             if assigned.shares or not assigned.remainder or not (suggestions := self.suggest(assigned.line)):
                 continue
@@ -160,13 +165,14 @@ class ActivityMatcher:
             is_named = classify_line(assigned.line) is LineKind.NAMED or "code" in best.reasons
             is_untouched = not assigned.version and not assigned.previous and not best.target.assigned
             if is_named and is_untouched and best.score >= max(_MIN_CLEAR_SCORE, second_score + _MIN_SCORE_LEAD):
-                leading.add(assigned.line.id)
-        clear = {}
+                confident_line_ids.add(assigned.line.id)
+        matches = {}
         for target, claimed in claims.items():
+            # (0, 0) serves as the rival if only one line claims the activity.
             (score, line_id), (rival_score, _id) = sorted([*claimed, (0, 0)], reverse=True)[:2]
-            if line_id in leading and score >= rival_score + _MIN_SCORE_LEAD:
-                clear[line_id] = target
-        return clear
+            if line_id in confident_line_ids and score >= rival_score + _MIN_SCORE_LEAD:
+                matches[line_id] = target
+        return matches
 
 
 def _target_keys(target: MatchTarget) -> set[tuple[str, object]]:

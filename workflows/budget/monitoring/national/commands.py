@@ -1,4 +1,7 @@
-"""Records national reports and targets. Planners record for their unit, and national offices for all units."""
+"""Records the Comptroller General's weekly spending reports and the government's spending targets.
+
+A `scope` says for whom a record counts. Planners record for their own unit, and national offices for the whole nation.
+"""
 
 from __future__ import annotations
 
@@ -117,6 +120,7 @@ def set_targets(
     for expense, measure in product(EXPENSES, MEASURES):
         slots = (TargetSlot(month, expense, measure) for month in MONTHS)
         series = [(slot, percent) for slot in slots if (percent := after.get(slot)) is not None]
+        # Targets are cumulative, so they must not fall from one month to the next.
         for (earlier, low), (later, high) in pairwise(series):
             if high < low and changed.keys() & {earlier, later}:
                 raise InvalidTarget(field=(later if later in changed else earlier).name)

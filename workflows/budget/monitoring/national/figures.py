@@ -1,4 +1,7 @@
-"""Queries on the Comptroller General's figures. Callers check who may read a unit's pages.
+"""Queries on the Comptroller General's weekly spending reports.
+
+These national accounts are the control totals with which a unit's own records are compared. Callers check who may read
+a unit's pages.
 
 A unit sees the reports that it imported itself and those that a national office imported.
 """
@@ -137,8 +140,10 @@ def latest_reports(
     session: Session, scopes: Collection[str], fiscal_year: int, until: dt.date = dt.date.max
 ) -> dict[str, NationalReport]:
     """Return the newest report that each unit sees. On the same date, a national office's import counts."""
-    place = func.row_number().over(partition_by=SpendingReport.scope, order_by=NEWEST_FIRST).label("place")
-    ranked = select(SpendingReport.id, place).where(visible_to(scopes, fiscal_year), SpendingReport.as_of <= until)
+    newest_first_rank = func.row_number().over(partition_by=SpendingReport.scope, order_by=NEWEST_FIRST).label("place")
+    ranked = select(SpendingReport.id, newest_first_rank).where(
+        visible_to(scopes, fiscal_year), SpendingReport.as_of <= until
+    )
     newest = ranked.subquery()
     query = select(SpendingReport).join(newest, newest.c.id == SpendingReport.id).where(newest.c.place == 1)
     reports: dict[str, NationalReport] = {}

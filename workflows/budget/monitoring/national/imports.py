@@ -1,4 +1,7 @@
-"""Imports the Comptroller General's weekly report."""
+"""Imports the Comptroller General's weekly report on the spending of all provinces and clusters.
+
+The import's `scope` is the unit for which the report counts, or the nation.
+"""
 
 from __future__ import annotations
 

@@ -59,7 +59,9 @@ class TargetEntry(Base):
     scope: Mapped[Txt]
     fiscal_year: Mapped[int]
     month: Mapped[int]  # 1 is October
+    # "all", "current" or "capital".
     expense: Mapped[Txt]
+    # "paid", or "used" for paid plus committed.
     measure: Mapped[Txt]
     percent: Mapped[Decimal | None] = mapped_column(ExactDecimal())  # None removes the target
     source: Mapped[Txt]

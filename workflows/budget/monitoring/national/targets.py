@@ -26,7 +26,9 @@ class TargetSlot(NamedTuple):
     """The month, kind of expenditure and measure that a target applies to. Month 1 is October."""
 
     month: int
+    # "all", "current" or "capital".
     expense: str
+    # "paid", or "used" for paid plus committed.
     measure: str
 
     @property

@@ -1,7 +1,8 @@
 """Imports a sheet into a fiscal year: new projects, their budget, spending and progress, in one transaction.
 
-The reviewed rows become ledger lines and progress reports. Activities that the sheet omits keep what was last reported
-about them.
+A progress sheet is an office's own spreadsheet of projects. Each row is matched with a target, which is a project or
+one of its activities. The rows then become progress reports, and lines of two ledger statements: the registered budget
+and the spending. Activities that the sheet omits keep what was last reported about them.
 """
 
 from __future__ import annotations
@@ -129,17 +130,17 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) 
     """Import a previewed sheet. Doubtful figures must have been confirmed."""
     lock_scope(uow, stored.scope)
     require_ready(stored)
-    review = review_of(uow.session, stored, answers)
+    preview = review_of(uow.session, stored, answers)
     if answers.as_of > day_of(uow.now):
         raise InvalidEntry(field="as_of")
-    if not review.lines or (review.doubts and answers.confirmed != review.fingerprint):
+    if not preview.lines or (preview.doubts and answers.confirmed != preview.fingerprint):
         raise PreviewOutdated(target=True)
-    year = _add_projects(uow, review)
+    year = _add_projects(uow, preview)
     targets = RowTargets(uow.session, year.id)
     by_activity_uid = {
         target.activities[0].uid: target for target in targets.by_key.values() if len(target.activities) == 1
     }
-    matched = review.matched | {key: by_activity_uid[key] for key in review.new}
+    matched = preview.matched | {key: by_activity_uid[key] for key in preview.new}
 
     def record_lines(kind: StatementKind, lines: Sequence[NewLine]) -> list[int]:
         current = targets.position.statements.get(kind)
@@ -149,40 +150,40 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) 
         recorded = record_statement(uow, year.id, new_statement) if lines else None
         return [recorded.statement.id] if recorded and recorded.created else []
 
-    statements = record_lines(StatementKind.REGISTERED, budget_lines(review, targets, matched))
-    statements += record_lines(StatementKind.SPENDING, spending_lines(review, targets, matched))
-    reports = record_reports(uow, year.id, list(reports_from_sheet(uow.session, year.id, review, targets, matched)))
-    sheet_record = SheetRecord(year.id, sorted({matched[key].project.id for key in review.new}), statements, reports)
+    statements = record_lines(StatementKind.REGISTERED, budget_lines(preview, targets, matched))
+    statements += record_lines(StatementKind.SPENDING, spending_lines(preview, targets, matched))
+    reports = record_reports(uow, year.id, list(reports_from_sheet(uow.session, year.id, preview, targets, matched)))
+    sheet_record = SheetRecord(year.id, sorted({matched[key].project.id for key in preview.new}), statements, reports)
     outcome = {
         "as_of": answers.as_of.isoformat(),
         "projects": len(sheet_record.projects),
         "statements": len(statements),
         "reports": len(reports),
-        "unassigned": sum(line.has_spending and key not in matched for key, line in review.lines.items()),
+        "unassigned": sum(line.has_spending and key not in matched for key, line in preview.lines.items()),
     }
     mark_applied(stored, outcome=outcome, rejected=dump(replace(load_sheet_file(stored), lines=())), now=uow.now)
     stored.undo = dump(sheet_record)
     return sheet_record
 
 
-def _add_projects(uow: UnitOfWork, review: SheetPreview) -> BudgetYear:
-    if review.year and not review.new:
-        return review.year
-    existing_rows = [load_project_row(uow.session, project) for project in review.targets.projects]
-    year = open_year(uow, review.unit, review.fiscal_year, [*existing_rows, *review.projects])
+def _add_projects(uow: UnitOfWork, preview: SheetPreview) -> BudgetYear:
+    if preview.year and not preview.new:
+        return preview.year
+    existing_rows = [load_project_row(uow.session, project) for project in preview.targets.projects]
+    year = open_year(uow, preview.unit, preview.fiscal_year, [*existing_rows, *preview.projects])
     results: dict[str, tuple[ScreeningOutcome, int] | None] = {}
-    for key, line in review.new.items():
+    for key, line in preview.new.items():
         if line.result:
             supported = 0 if line.result == ScreeningOutcome.UNSUPPORTED else line.allotted or 0
             results[key] = (ScreeningOutcome(line.result), supported)
         else:
             results[key] = None
-    set_screening(uow, year.id, results, on=review.answers.as_of)
+    set_screening(uow, year.id, results, on=preview.answers.as_of)
     return year
 
 
 def reports_from_sheet(
-    session: Session, year_id: int, review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]
+    session: Session, year_id: int, preview: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]
 ) -> Iterator[NewReport]:
     """Yield a report for each project whose progress the sheet states."""
     projects = defaultdict(list)
@@ -192,13 +193,14 @@ def reports_from_sheet(
     for report in session.scalars(select(ProgressReport).where(reports_in_force([year_id])).order_by(*REPORT_ORDER)):
         history[report.project_id].append(report)
     for project_id, keys in projects.items():
-        day = max(map(review.day, keys))
-        rows = [_weighted_progress(review.lines[key]) for key in keys]
+        day = max(map(preview.day, keys))
+        rows = [_weighted_progress(preview.lines[key]) for key in keys]
         by_activity = defaultdict(list)
         for key, row in zip(keys, rows, strict=True):
             for activity in matched[key].activities:
                 by_activity[str(activity.id)].append(row)
         parts = {key: _combine_progress(activity_rows) for key, activity_rows in by_activity.items()}
+        # "P" and a project's id form the key of the target that covers the whole project.
         budgets = {str(key): amount for key, amount in targets.budget(targets.by_key[f"P{project_id}"]).items()}
         last_progress = _last_activity_progress(
             [earlier for earlier in history[project_id] if earlier.as_of <= day], budgets
@@ -238,6 +240,7 @@ def _make_progress(
 
 
 def _weighted_progress(line: ProgressLine) -> tuple[_Progress, int]:
+    """Return a row's progress, and its budget as the weight for averaging."""
     end = line.expected_end.last if line.expected_end else None
     note = line.note if line.remark is None else line.remark
     return _make_progress(line.progress, end, note, line.obstacles), line.allotted or 1
@@ -279,47 +282,49 @@ def _last_activity_progress(reports: Sequence[ProgressReport], activities: Colle
     return progress_by_activity
 
 
-def budget_lines(review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
+def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
     """Return the registered budget's lines with the sheet's additions and accepted corrections.
 
     The list is empty if the sheet neither adds nor corrects anything.
     """
-    updated = review.other_budgets if review.answers.updates_budget and review.may_update_budget else {}
+    updated = preview.other_budgets if preview.answers.updates_budget and preview.may_update_budget else {}
     lines = [
         _build_ledger_line(key, line, Portion(amount), matched[key], targets)
-        for key, line in review.lines.items()
-        if (amount := budget_of(line)) is not None and (key in review.new or matched.get(key) in updated)
+        for key, line in preview.lines.items()
+        if (amount := budget_of(line)) is not None and (key in preview.new or matched.get(key) in updated)
     ]
     replaced = {activity_id for line in lines for activity_id in line.shares or ()}
     basis = targets.position.basis
-    earlier = targets.position.lines[basis.kind] if basis and lines and not review.registers else ()
+    earlier = targets.position.lines[basis.kind] if basis and lines and not preview.registers else ()
     return [
         *(remaining for earlier_line in earlier if (remaining := _line_without_activities(earlier_line, replaced))),
         *lines,
     ]
 
 
-def spending_lines(review: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
+def spending_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
     """Return the sheet's spending, and the earlier lines that it does not replace, each with its own date."""
     position = targets.position
     earlier = {earlier_line.line.key: earlier_line for earlier_line in position.lines.get(StatementKind.SPENDING, ())}
     lines = []
-    for key, row in review.lines.items():
-        if row.has_spending and key not in review.outdated:
+    for key, row in preview.lines.items():
+        if row.has_spending and key not in preview.outdated:
             line = replace(row, paid=earlier[key].line.paid) if row.paid is None and key in earlier else row
             target = matched.get(key)
             amount = line.allotted or (line.paid or 0) + (line.unpaid or 0)
             new_line = _build_ledger_line(key, line, Portion(amount, line.unpaid, line.paid), target, targets)
-            lines.append(replace(new_line, as_of=review.day(key)))
+            lines.append(replace(new_line, as_of=preview.day(key)))
     keys = {line.key for line in lines}
     fresh = [line for line in lines if line.key not in earlier]  # Such a row may be an earlier one under another name.
     replaced = {activity_id for line in fresh for activity_id in line.shares or ()}
     names = {name for line in fresh for name in (line.code, key_of(line.text)) if name}
     assigned = {key for earlier_line in earlier.values() for key in earlier_line.portions}
-    is_complete = bool(assigned) and assigned <= {activity_id for line in lines for activity_id in line.shares or ()}
+    covers_all_assigned = bool(assigned) and assigned <= {
+        activity_id for line in lines for activity_id in line.shares or ()
+    }
     for key, earlier_line in earlier.items() if lines else ():
         is_renamed = not names.isdisjoint((earlier_line.line.code, key_of(earlier_line.line.text)))
-        is_gone = not earlier_line.portions and key not in review.lines and (is_complete or is_renamed)
+        is_gone = not earlier_line.portions and key not in preview.lines and (covers_all_assigned or is_renamed)
         if key not in keys and not is_gone and (remaining := _line_without_activities(earlier_line, replaced)):
             lines.append(
                 replace(remaining, as_of=earlier_line.line.as_of or position.statements[StatementKind.SPENDING].as_of)
@@ -337,6 +342,7 @@ def _build_ledger_line(
         activity_id: Portion(amount or 0, committed, paid)
         for activity_id, amount, committed, paid in zip(weights, *parts, strict=True)
     }
+    # The Thai category says "recurrent" or "operating" for current expenditure, and "investment" for capital.
     is_current = any(word in line.category for word in ("ประจำ", "ดำเนินงาน"))
     expense: Expense | None = None
     if "ลงทุน" in line.category:

@@ -1,4 +1,8 @@
-"""Matches the rows of a progress sheet with the projects and activities of a budget year."""
+"""Matches the rows of a progress sheet with the projects and activities of a budget year.
+
+A progress sheet is an office's spreadsheet of spending and progress. In a row, `unit` is the responsible office, and
+`mark` is the target's key if the sheet was prefilled by this application.
+"""
 
 from __future__ import annotations
 
@@ -64,19 +68,24 @@ class RowTargets:
         self._add_ledger_lines()
 
     def _index_project(self, project: YearProject, activities: tuple[YearActivity, ...]) -> None:
-        whole = RowTarget(f"P{project.id}", project, activities, project.name)
-        parts = [
+        project_target = RowTarget(f"P{project.id}", project, activities, project.name)
+        activity_targets = [
             RowTarget(f"A{activity.id}", project, (activity,), f"{project.name} / {activity.name}")
             for activity in activities
         ]
-        self.by_key |= {target.key: target for target in (whole, *(parts if parts[1:] else ()))}
+        # A project's only activity is not a target of its own.
+        self.by_key |= {
+            target.key: target for target in (project_target, *(activity_targets if activity_targets[1:] else ()))
+        }
         for code in filter(None, map(plain_heading, (project.code, *project.codes.values()))):
-            self._codes[code].add(whole)
-        self._names[key_of(project.name)].add(whole)
-        self._earlier_matches |= {target.activities[0].uid: target if parts[1:] else whole for target in parts}
-        for part in parts:
+            self._codes[code].add(project_target)
+        self._names[key_of(project.name)].add(project_target)
+        self._earlier_matches |= {
+            target.activities[0].uid: target if activity_targets[1:] else project_target for target in activity_targets
+        }
+        for part in activity_targets:
             if (name := key_of(part.activities[0].name)) != key_of(project.name):
-                self._names[name].add(part if parts[1:] else whole)
+                self._names[name].add(part if activity_targets[1:] else project_target)
 
     def _add_ledger_lines(self) -> None:
         """Index the ledger lines that are already assigned, so that users need not match the same row again."""
@@ -100,23 +109,28 @@ class RowTargets:
         code_matches = self._codes.get(plain_heading(line.code), set())
         name_matches = self._names.get(key_of(line.name), set())
         projects = {candidate.project for candidate in code_matches}
-        agreed = {candidate for candidate in name_matches if candidate.project in projects}
-        candidates = {self._narrow_to_activity(candidate, line) for candidate in agreed or code_matches or name_matches}
+        code_and_name_matches = {candidate for candidate in name_matches if candidate.project in projects}
+        candidates = {
+            self._narrow_to_activity(candidate, line)
+            for candidate in code_and_name_matches or code_matches or name_matches
+        }
         if (marked := self.by_key.get(line.mark)) and marked.project in {candidate.project for candidate in candidates}:
             return marked
+        # The office and then the budget narrow the candidates, unless that would leave none.
         for fits in (
             lambda candidate: key_of(candidate.project.owner_name) == key_of(line.unit),
             lambda candidate: sum(self.budget(candidate).values()) == line.allotted,
         ):
             candidates = set(filter(fits, candidates)) or candidates
         earlier = self._earlier_matches.get(key)
-        # Identical rows can change order between sheets.
+        # Identical rows can change order between sheets. The second of them has a key that ends in "-2".
         has_duplicate = f"{key.partition('-')[0]}-2" in self._earlier_matches
         if earlier and not (has_duplicate and len(candidates) == 1):
             return earlier
-        if len(candidates) != 1 or (code_matches and name_matches and not agreed):
+        if len(candidates) != 1 or (code_matches and name_matches and not code_and_name_matches):
             return None
         target = candidates.pop()
+        # An unknown code of the same length as the project's code indicates another project with the same name.
         is_other_code = not code_matches and line.code and len(line.code) == len(target.project.code)
         return None if is_other_code else target
 

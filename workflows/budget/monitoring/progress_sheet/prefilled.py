@@ -14,6 +14,7 @@ from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.core.money import to_baht
 from workflows.core.spreadsheets import ExportSheet
 
+# Code, project, activity, office, budget, committed, paid, per cent done, expected end, obstacles and matching key.
 _HEADINGS: Final = (
     "รหัสโครงการ",
     "โครงการ",

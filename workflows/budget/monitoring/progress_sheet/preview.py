@@ -1,4 +1,8 @@
-"""Calculates the changes that importing a sheet would make, for both the preview and the import."""
+"""Calculates the changes that importing a progress sheet would make, for both the preview and the import.
+
+Each row of the office's sheet is matched with a target, which is a project or activity in the budget ledger. A row's
+`result` is its screening outcome, where Y2 means that the project is in reserve and has no budget yet.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,7 @@ from workflows.budget.monitoring.progress_sheet.projects import new_projects
 from workflows.budget.readers.progress.records import ProgressLine, latest_lines, sum_known_amounts
 from workflows.core.fiscal_years import to_common_year
 
+# The actions for an unmatched row: add it as a project, ignore it, or count it only in the year's total.
 NEW = "new"
 SKIP = "skip"
 UNASSIGNED = "unassigned"
@@ -67,7 +72,9 @@ class SheetPreview:
         self.answers = answers
         self.year = find_year(session, unit, fiscal_year)
         self.targets = RowTargets(session, self.year.id if self.year else None)
+        # A year that comes from an action plan takes no new projects from a sheet.
         self.may_add = self.year is None or self.year.document_id is None
+        # Whether the sheet supplies the year's first projects.
         self.registers = self.may_add and not self.targets.projects
         year_lines = [line for line in lines if line.year in (None, to_common_year(fiscal_year))]
         rows = index_rows_by_key(
@@ -116,11 +123,12 @@ class SheetPreview:
     def _find_outdated_rows(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
         position = self.targets.position
+        # The date of the newest spending, by line key and by activity id.
         days = defaultdict[object, dt.date](lambda: dt.date.min)
         for assigned in position.lines.get(StatementKind.SPENDING, ()):
-            for holder in (assigned.line.key, *assigned.portions):
-                days[holder] = max(
-                    days[holder], assigned.line.as_of or position.statements[StatementKind.SPENDING].as_of
+            for line_or_activity in (assigned.line.key, *assigned.portions):
+                days[line_or_activity] = max(
+                    days[line_or_activity], assigned.line.as_of or position.statements[StatementKind.SPENDING].as_of
                 )
         activity_ids = {key: [activity.id for activity in target.activities] for key, target in self.matched.items()}
         for key in (key for key in activity_ids if self.lines[key].has_spending):
@@ -128,7 +136,7 @@ class SheetPreview:
         return {
             key
             for key in self.lines
-            if any(days[holder] > self.day(key) for holder in (key, *activity_ids.get(key, ())))
+            if any(days[line_or_activity] > self.day(key) for line_or_activity in (key, *activity_ids.get(key, ())))
         }
 
     def day(self, key: str) -> dt.date:
@@ -210,48 +218,48 @@ class SheetPreview:
 
     def _ledger_position(self, target: RowTarget | None, day: dt.date) -> BudgetPosition:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
-        known = sum_positions(
+        recorded = sum_positions(
             self.targets.position.of(activity.id) for activity in (target.activities if target else ())
         )
         if target and self._has_newer_report(target, day):
             imported = self.targets.position.imported
             figures = [imported[activity.id] for activity in target.activities if activity.id in imported]
-            known.paid = sum_known_amounts(*(figure.paid for figure in figures))
-            known.committed = sum_known_amounts(*(figure.committed for figure in figures))
-        return known
+            recorded.paid = sum_known_amounts(*(figure.paid for figure in figures))
+            recorded.committed = sum_known_amounts(*(figure.committed for figure in figures))
+        return recorded
 
     def _find_doubts(self, target: RowTarget | None, lines: Sequence[ProgressLine]) -> Iterator[DoubtfulFigure]:
-        known = self._ledger_position(target, lines[0].as_of or self.answers.as_of)
+        recorded = self._ledger_position(target, lines[0].as_of or self.answers.as_of)
         paid = sum_known_amounts(*(line.paid for line in lines))
         sheet_budget = sum_known_amounts(*map(budget_of, lines))
         spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)
-        budget = min((amount for amount in (sheet_budget, known.budget) if amount is not None), default=None)
+        budget = min((amount for amount in (sheet_budget, recorded.budget) if amount is not None), default=None)
         if (
             sheet_budget
-            and known.budget
-            and max(sheet_budget, known.budget) >= _SUSPICIOUS_FACTOR * min(sheet_budget, known.budget)
+            and recorded.budget
+            and max(sheet_budget, recorded.budget) >= _SUSPICIOUS_FACTOR * min(sheet_budget, recorded.budget)
         ):
-            yield DoubtfulFigure("budget_jump", lines[0], sheet_budget, known.budget)
+            yield DoubtfulFigure("budget_jump", lines[0], sheet_budget, recorded.budget)
         elif budget is not None and spent > budget:
             yield DoubtfulFigure("overspent", lines[0], spent, budget)
-        elif paid is not None and paid < (known.paid or 0):
-            yield DoubtfulFigure("went_back", lines[0], paid, known.paid or 0)
-        elif paid and known.paid and 0 < _SUSPICIOUS_FACTOR * known.paid <= paid:
-            yield DoubtfulFigure("paid_jump", lines[0], paid, known.paid)
-        yield from _falling_contracts(lines, known)
+        elif paid is not None and paid < (recorded.paid or 0):
+            yield DoubtfulFigure("went_back", lines[0], paid, recorded.paid or 0)
+        elif paid and recorded.paid and 0 < _SUSPICIOUS_FACTOR * recorded.paid <= paid:
+            yield DoubtfulFigure("paid_jump", lines[0], paid, recorded.paid)
+        yield from _falling_contracts(lines, recorded)
         if len({(line.title, line.allotted, line.paid) for line in lines}) < len(lines):
             yield DoubtfulFigure("repeated", lines[0], paid or 0, 0)
 
 
-def _falling_contracts(lines: Sequence[ProgressLine], known: BudgetPosition) -> Iterator[DoubtfulFigure]:
+def _falling_contracts(lines: Sequence[ProgressLine], recorded: BudgetPosition) -> Iterator[DoubtfulFigure]:
     """Yield a doubt if a commitment falls by more than the new payments explain."""
     if all(line.paid is None for line in lines):  # The known payments stay in force.
-        lines = [replace(lines[0], paid=known.paid), *lines[1:]]
+        lines = [replace(lines[0], paid=recorded.paid), *lines[1:]]
     unpaid = sum_known_amounts(*(line.unpaid for line in lines))
-    if unpaid is None or known.committed is None or unpaid >= known.committed:
+    if unpaid is None or recorded.committed is None or unpaid >= recorded.committed:
         return
     used = unpaid + sum(line.paid or 0 for line in lines)
-    used_before = known.committed + (known.paid or 0)
+    used_before = recorded.committed + (recorded.paid or 0)
     if used < used_before:
         yield DoubtfulFigure("contract_fell", lines[0], used, used_before)
 

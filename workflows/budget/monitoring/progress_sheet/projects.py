@@ -1,4 +1,8 @@
-"""Creates projects from the rows of a sheet that are new to the budget year."""
+"""Creates projects from the rows of a progress sheet that are new to the budget year.
+
+Where the names agree, a project is linked to the development plan. `Surroundings` resolves the names of the unit's
+offices and places.
+"""
 
 from __future__ import annotations
 
@@ -91,6 +95,7 @@ def _build_project_row(lines: Mapping[str, ProgressLine], surroundings: Surround
         district=districts.pop() if len(districts) == 1 else "",
         rank=first.rank,
         flagship=first.flagship,
+        # The Thai text means "administration expenses".
         administration=key_of(first.name).startswith(key_of("ค่าใช้จ่ายในการบริหารงาน")),
     )
 

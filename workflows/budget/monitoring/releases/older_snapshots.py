@@ -1,4 +1,7 @@
-"""Upgrades snapshots in the older format, which lacks statuses and combines returned and lapsed money."""
+"""Upgrades snapshots in the older format, which lacks statuses and combines returned and lapsed money.
+
+A release stores a JSON snapshot of a budget year's projects and money for the public site.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds the released progress of a public plan's projects. It never reads the ledger's current state."""
+"""Finds the published progress of a public plan's projects.
+
+A budget year is released when a planner publishes a snapshot of it. This module reads only those snapshots, and never
+the ledger's current state.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Builds the snapshot that a release would publish now."""
+"""Builds the snapshot of a budget year's projects and money that the public site would show if released now."""
 
 from __future__ import annotations
 
@@ -71,6 +71,7 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
                 cancelled=row.state == ProjectState.CANCELLED,
             )
             projects.append(_with_progress(project, statuses.get(row.id)))
+    # Listed activities were removed from `money` above, so it now holds only the money outside the listed projects.
     rest = breakdown_of(position, position.outside_activities)
     outside = sum_breakdowns(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown))
     dates = position.dates
@@ -99,7 +100,7 @@ def _activity_districts(project: YearProject, activities: Sequence[YearActivity]
     """Return the district of each activity by uid.
 
     The district comes from a planner's correction, or else from the registered sheet, the places in the plan or the
-    titles.
+    titles. It is `SHARED` for an activity in several districts or in no known one.
     """
     if "district" in project.corrected or (project.amended and project.district):
         return {activity.uid: project.district or SHARED for activity in activities}

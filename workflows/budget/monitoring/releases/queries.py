@@ -1,4 +1,8 @@
-"""Reads released snapshots. The public site accesses budget years only through these queries."""
+"""Reads the published snapshots of budget years.
+
+A year is released when a planner publishes a dated snapshot of its projects and money. The public site accesses budget
+years only through these queries.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ class ReleasedYear:
 
     unit: str
     fiscal_year: int
+    # The day of publication.
     day: dt.date
     snapshot: ReleaseSnapshot
 
@@ -62,7 +67,7 @@ def released_name(session: Session, unit: str, uid: str) -> str | None:
 
 
 def released_promises(session: Session, group_id: int) -> list[tuple[ReleasedYear, ReleasedProject | None]]:
-    """Return the projects that an answer promised, each with its public year.
+    """Return the projects that the answer to a group of citizens' opinions promised, each with its public year.
 
     The project is None if the year's release does not list it.
     """

@@ -1,4 +1,7 @@
-"""The data that a release publishes. Stored snapshots must stay readable, so new fields need defaults."""
+"""The snapshot of a budget year's projects and money that a planner releases to the public site.
+
+Stored snapshots must stay readable, so new fields need defaults. Amounts are in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 
@@ -70,10 +73,12 @@ class ReleaseSnapshot:
     """A year's projects. Together with `outside`, they add up to the ledger's total."""
 
     projects: tuple[ReleasedProject, ...]
+    # The money that belongs to no listed project.
     outside: BudgetBreakdown
     budget_on: dt.date | None
     spending_on: dt.date | None
-    leftover: int = 0  # released by projects, and part of `outside.uncommitted`
+    # Money that projects no longer need and have given up. It is part of `outside.uncommitted`.
+    leftover: int = 0
 
     def unused(self, district: str = "") -> int:
         """Return the part of the year's or a district's uncommitted money that is left over."""

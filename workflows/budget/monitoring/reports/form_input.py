@@ -1,4 +1,8 @@
-"""Reads and checks what a person enters in the report form."""
+"""Reads and checks what an office enters in the progress report form.
+
+For each project, the office answers "same as before" or enters new values. A problem blocks the report, whereas a
+question only asks the user to confirm an unlikely amount.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ MAX_LENGTH: Final = 1000
 _MAX_YEARS: Final = 5
 _MILESTONE_ORDER: Final[list[str]] = list(Milestone)
 _PERCENT: Final = re.compile(r"(\d{1,3})(?:\.\d+)? ?%?")
+# The Thai words in a project's name that suggest its kind of work.
 _KEYWORDS: Final = {
     Works.CONSTRUCTION: re.compile("ก่อสร้าง|ถนน|ขุด|สะพาน|ฝาย|อาคาร|เขื่อน"),
     Works.EQUIPMENT: re.compile("จัดซื้อ|ครุภัณฑ์"),
@@ -73,7 +78,7 @@ def can_repeat(status: ReportedStatus | None, today: dt.date) -> bool:
 
 
 def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> ReportFormReply:
-    """Read the form's answers by project id. With `complete`, every project that is waiting needs an answer."""
+    """Read the form's answers by project id. With `require_all`, every project that owes a report needs one."""
     reply = ReportFormReply()
     for row in rows:
         project_id = row.project.id
@@ -172,6 +177,7 @@ def find_report_problems(report: NewReport, last: ReportedStatus | None) -> dict
 
 
 def _ends_too_early(report: NewReport, last: ReportedStatus) -> bool:
+    """Return whether a new end date is before a day on which the work was reported as unfinished."""
     end = report.expected_end
     return end is not None and end != last.finished_on and end < (last.unfinished_on or end)
 

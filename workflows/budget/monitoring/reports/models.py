@@ -29,8 +29,10 @@ class ProgressReport(LedgerRecord):
     obstacles: Mapped[Txt | None]
     risks: Mapped[Txt | None]
     note: Mapped[Txt | None]  # a sheet's remark, or the reason why progress went back
+    # Whether the report came after its deadline.
     after_due: Mapped[bool] = mapped_column(default=False)
     parts: Mapped[Txt | None]  # a sheet's rows by activity id, as JSON text that can be searched for personal data
+    # Set on a row that only withdraws an earlier report.
     withdraws_id: Mapped[Ref | None] = mapped_column(ForeignKey("progress_report.id"))
 
     spending: Mapped[list[ReportedSpending]] = relationship()

@@ -1,4 +1,9 @@
-"""Reads and checks the contracts and payments in the report form."""
+"""Reads and checks the contracts and payments in the progress report form.
+
+The amounts are totals to date. An activity's known figure comes from an earlier report if it has a `report_id`, and
+otherwise from an imported sheet. A problem blocks the report, whereas a question only asks the user to confirm the
+amount.
+"""
 
 from __future__ import annotations
 

@@ -17,6 +17,7 @@ from workflows.budget.monitoring.reports.queries import funded_project_progress,
 from workflows.core.calendar.local_time import day_of, moment_of
 from workflows.core.fiscal_years import fiscal_year
 
+# The name under which the process's service task calls `request_reports`.
 WORK: Final = "progress.request"
 
 
@@ -51,6 +52,7 @@ def request_reports(context: HandlerContext) -> dict[str, object]:
         )
         if not unfinished and fiscal_year(today) > year.fiscal_year:
             return {"next_check": None}
+        # The period ended on the day before the current month or quarter began.
         month = today.month if is_monthly(session, year.unit) else today.month - (today.month - 1) % 3
         end = dt.date(today.year, month, 1) - dt.timedelta(days=1)
         if unfinished and end >= opened and end > (open_period(session, year.id) or first_day(year)):

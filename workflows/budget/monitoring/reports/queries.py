@@ -24,6 +24,7 @@ class FundedActivity(NamedTuple):
     name: str
     money: BudgetPosition
     figure: SpendingFigure | None
+    # Whether the office's report and an imported sheet disagree.
     is_disputed: bool
 
 
@@ -33,6 +34,7 @@ class ProjectProgress:
 
     project: YearProject
     money: BudgetPosition
+    # The date of the project's oldest spending figure.
     paid_on: dt.date | None
     status: ReportedStatus | None
     waiting: bool
@@ -66,7 +68,7 @@ def spending_dates(session: Session, year_id: int, position: YearPosition) -> di
 def funded_project_progress(
     session: Session, year_id: int, today: dt.date, *, briefs: bool = False
 ) -> list[ProjectProgress]:
-    """Return a year's funded projects by rank. With `briefs`, also load the briefs, which the report form needs."""
+    """Return a year's funded projects by rank. `load_briefs` adds the descriptions that the report form needs."""
     return [row for row in all_progress(session, year_id, today, briefs=briefs) if is_followed(row.project, row.money)]
 
 

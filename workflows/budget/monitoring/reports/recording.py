@@ -1,4 +1,7 @@
-"""Appends and withdraws progress reports."""
+"""Appends and withdraws the progress reports of projects.
+
+Reports are never edited or deleted. A withdrawal is a further row that marks a report as recorded in error.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +49,7 @@ class NewReport:
     obstacles: str | None = None
     risks: str | None = None
     source: ReportSource = ReportSource.SHEET
+    # The progress that an imported sheet states for each activity, by activity id.
     parts: Mapping[str, object] | None = None
     spending: Mapping[int, Spending] = field(default_factory=dict)  # by activity id
 
@@ -77,6 +81,7 @@ def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) 
     tasks = {
         office: uow.tasks.get(request.task_id or "") for office, request in open_requests(uow.session, year_id).items()
     }
+    # An office without a task of its own is covered by the planners' task, whose key is empty.
     due = {
         row.project.id: task.due_at
         for row in (funded_project_progress(uow.session, year_id, day_of(uow.now)) if tasks else ())
@@ -165,6 +170,7 @@ def reschedule_checks(uow: Context, year_id: int) -> None:
 
 
 def _duplicate_key(row: ProgressReport) -> tuple[int, dt.date, str]:
+    """Return the project, day and source, within which an identical report counts as a duplicate."""
     return row.project_id, row.as_of, row.source
 
 

@@ -1,4 +1,8 @@
-"""Derives the reported state of each project from all of its progress reports."""
+"""Derives the reported state of each project from all of its progress reports.
+
+A report comes from an office's form or from an imported sheet, and may state only some fields. The reports are replayed
+in order, so the latest value of each field counts.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +49,7 @@ class ReportedStatus:
     risks: str = ""
     note: str = ""
     stop_reason: str = ""
+    # The first expected end that was reported.
     first_end: dt.date | None = None
     postponements: int = 0
     finished_on: dt.date | None = None
@@ -103,6 +108,7 @@ def reported_statuses(session: Session, year_ids: Collection[int], today: dt.dat
     query = query.where(reports_in_force(year_ids), ProgressReport.as_of <= today).order_by(*REPORT_ORDER)
     statuses: dict[int, ReportedStatus] = {}
     years = {}
+    # `texts` holds the last four of `FIELDS`: outputs, obstacles, risks and note.
     for year, project_id, report_id, as_of, milestone, percent, end, *texts in session.execute(query).all():
         if (status := statuses.get(project_id)) is None:
             status = statuses[project_id] = ReportedStatus(report_id, as_of)

@@ -1,4 +1,8 @@
-"""Gives each office one task for its missing reports, and records the answers when the task is completed."""
+"""Gives each office one task for its missing progress reports, and records the answers to that task.
+
+A task is assigned to a position, which is a role at an office. The planners, whose office code is empty here, report
+for the offices that have no staff.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +43,7 @@ _REPORT_STEP_REASON: Final = Reason(
 )
 VARIABLE: Final = "progress"
 """The task variable with the answers by project id. Each has the keys of `form_input.INPUTS` and the amounts."""
+# The reasons for cancelling a task: "a task for the new period replaces it" and "no project is left to report".
 _REPLACED: Final = "มีงานรายงานของรอบใหม่แทนแล้ว"
 _NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องรายงานในงานนี้แล้ว"
 _NEXT_DUE_YEAR: Final[CompoundSelect[*tuple[Any, ...]]] = (
@@ -156,6 +161,7 @@ def _record_answers(acting: ActorContext, request: ReportRequest, event: engine.
     _unlink_task(acting, request, event)
 
 
+# Connects the process to the `ReportRequest` row, so that the events of its task update the row.
 REPORT: Final[Binding[ReportRequest]] = Binding(
     single_task(PROGRESS_REPORT, RECORD, _REPORT_STEP_REASON),
     ReportRequest.process_instance_id,

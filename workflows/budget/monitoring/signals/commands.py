@@ -1,4 +1,9 @@
-"""Assigns, postpones, dismisses and reopens signals, and follows their tasks."""
+"""Assigns, postpones, dismisses and reopens signals, and follows their tasks.
+
+A signal is the early warning (or opportunity) that one rule has found in a budget year. Its items are the flagged
+projects, indicators or topics, and the item `UNIT` is the whole budget. Assigning items starts a process with one task,
+which asks an office to act on them and reply.
+"""
 
 from __future__ import annotations
 
@@ -45,10 +50,12 @@ _INSTRUCTION: Final = Reason(
 )
 OWNERS: Final = "owners"
 LEADERS: Final = ("governor", "deputy_governor", "province_office_head", "cluster_head")
+# The same decision by the same user within this time counts as a form that was sent twice.
 _REPEAT_WITHIN: Final = dt.timedelta(minutes=1)
 _MAX_DAYS: Final = 366
 _DECIDE_AGAIN_AFTER: Final = dt.timedelta(days=30)
 _NO_LONGER_FLAGGED: Final = "รายการในงานนี้ไม่เข้าเกณฑ์การเตือนแล้ว"
+# The Thai title of each rule's task, such as "Speed up contracting".
 _SUBJECTS: Final[dict[str, str]] = {
     WarningRule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
     WarningRule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
@@ -135,7 +142,7 @@ def postpone_or_dismiss(
 
 
 def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = None) -> None:
-    """Cancel a signal's postponements and dismissals. `seen` is the number of decisions that the person saw."""
+    """Cancel a signal's postponements and dismissals, unless it has decisions that the user has not seen."""
     signal = lock_signal_for_decision(uow, year_id, signal_id)
     if seen not in (None, len(signal.decisions)):
         raise BudgetChanged
@@ -241,6 +248,7 @@ def _summarize(acting: ActorContext, decision: SignalDecision) -> None:
     summarize_signal(acting.session.get_one(Signal, decision.signal_id), day_of(acting.now))
 
 
+# Connects the process to the `SignalDecision` row, so that the events of its task update the row.
 WARNING: Final[Binding[SignalDecision]] = Binding(
     single_task(WARNING_ACTION, ACT_ON_WARNING, _INSTRUCTION),
     SignalDecision.process_instance_id,

@@ -1,4 +1,4 @@
-"""Gathers the facts that the rules read about a batch of years.
+"""Gathers the facts that the early-warning rules read about a batch of budget years.
 
 The facts include the topics that many people raised in recent, published consultations.
 """
@@ -52,7 +52,10 @@ class RequestTopic(NamedTuple):
 
 
 def large_topics(session: Session, units: Collection[str], today: dt.date) -> dict[str, list[RequestTopic]]:
-    """Return each unit's large topics. A unit without a recent consultation is absent."""
+    """Return each unit's topics with at least `MIN_OPINIONS` opinions.
+
+    A unit without a recent consultation is absent.
+    """
     recent = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
     recent = recent.where(Document.unit.in_(units), Consultation.published_at > end_of(today - _MAX_AGE))
     rounds = {consultation.id: (consultation, plan) for consultation, plan in session.execute(recent)}
@@ -110,6 +113,7 @@ class ProjectFacts(NamedTuple):
     name: str
     money: BudgetPosition
     status: ReportedStatus | None = None
+    # Whether the project is active and has money left, so that its progress is monitored.
     followed: bool = True
     spending_on: dt.date | None = None
     spending_report_id: int | None = None  # Set if the office reported the figures.
@@ -124,15 +128,20 @@ class YearFacts:
     today: dt.date
     projects: dict[int, ProjectFacts] = field(default_factory=dict)
     spending_on: dt.date | None = None
+    # The current imported spending sheet.
     statement_id: int | None = None
     national: figures.NationalReport | None = None
     targets: SpendingTargets = field(default_factory=lambda: SpendingTargets({}))
     indicators: Sequence[IndicatorStatus] = ()
+    # The satang that projects have given up and that are still free.
     leftover: int = 0
-    standby: dict[int, int] = field(default_factory=dict)  # what each Y2 project needs, in rank order
+    # The satang that each reserve (Y2) project needs, by project id in rank order.
+    standby: dict[int, int] = field(default_factory=dict)
     topics: Sequence[RequestTopic] | None = None  # None without a recent consultation
+    # Whether the year end is recorded.
     settled: bool = False
-    withdrawn: set[tuple[str, int | None]] = field(default_factory=set)  # sources that were recorded in error
+    # The sources that were recorded in error, each as the name of its evidence field and its id.
+    withdrawn: set[tuple[str, int | None]] = field(default_factory=set)
 
     @property
     def running(self) -> list[ProjectFacts]:

@@ -1,4 +1,4 @@
-"""Signals with their evidence and decisions, and when each year was checked. Amounts are in satang."""
+"""The tables of early warnings (signals), their evidence, and the decisions on them. Amounts are in satang."""
 
 from __future__ import annotations
 
@@ -84,7 +84,9 @@ class SignalItem(Base):
     as_of: Mapped[Day]
     amount: Mapped[Amount | None]
     evidence: Mapped[dict[str, Any]] = mapped_column(JSON)
+    # Whether the item is still flagged.
     active: Mapped[bool]
+    # Whether the item stays flagged only because there is no recent data.
     stale: Mapped[bool]
     raised_on: Mapped[Day]
     version: Mapped[int]  # The rule's version on `raised_on`.
@@ -105,6 +107,7 @@ class SignalDecision(Base):
     instruction: Mapped[Txt] = mapped_column(default="", server_default="")  # Shown to the task's assignee.
     until: Mapped[Day | None]  # when the items may need a decision again
     cancelled: Mapped[bool] = mapped_column(default=False)
+    # The position that gets the task. Empty if the decision starts no task.
     position: Mapped[Txt] = mapped_column(default="")
     process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
     recorded_by: Mapped[Txt]

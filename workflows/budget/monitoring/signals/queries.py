@@ -1,4 +1,4 @@
-"""Queries on signals. Callers check who may read a year."""
+"""Queries on signals, which are the early warnings of budget years. Callers check who may read a year."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The job that applies the rules every day, and whenever a year's data has changed.
+"""The job that applies the early-warning rules every day, and whenever a budget year's data has changed.
+
+Each rule has one signal per year, whose items are the flagged projects, indicators or topics. Months are counted from
+the start of the fiscal year, so `month_end(12)` is its last day.
 
 The job also scores each flagged item. The outcome is True if the problem occurred or the opportunity was used, and None
 until that is known.
@@ -40,21 +43,23 @@ _LAST_WEEK: Final = dt.timedelta(days=7)
 
 _YEARS_PER_TRANSACTION: Final = 10
 _DAILY_AT: Final = dt.time(5)
+# The fields of an item's evidence that hold the id of a data source.
 _SOURCES: Final = ("statement_id", "report_id", "spending_report_id", "national_id")
 
 
 def outcome_of(rule: str, item: SignalItem, facts: YearFacts) -> bool | None:
     """Return whether an item's problem occurred or its opportunity was used, or None if that is not known yet."""
-    missed = False if facts.today > facts.month_end(12) else None
+    # An unused opportunity counts as missed only once the year is over.
+    outcome_if_unused = False if facts.today > facts.month_end(12) else None
     if rule == WarningRule.NEEDS:
-        return item.outcome or missed  # A user sets this outcome by recording a project.
+        return item.outcome or outcome_if_unused  # A user sets this outcome by recording a project.
     if rule == WarningRule.OFF_PACE:
         return _still_behind(item, facts)
     if item.key == UNIT:
         return _ended_behind(facts, "used" if rule == WarningRule.NOT_CONTRACTED else "paid")
     project = facts.projects[int(item.key)]
     if rule == WarningRule.LEFTOVER:
-        return True if (project.money.budget or 0) > item.first_evidence["budget"] else missed
+        return True if (project.money.budget or 0) > item.first_evidence["budget"] else outcome_if_unused
     if rule == WarningRule.SLIPPING:
         return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
     return _money_left(rule, project, item.first_evidence["budget"]) if facts.settled else None
@@ -75,15 +80,17 @@ def _money_left(rule: str, project: ProjectFacts, budget: int) -> bool | None:
 
 
 def _ended_behind(facts: YearFacts, measure: str) -> bool | None:
+    """Return whether the unit ended the year well below its peers' median, or None without a final report."""
     report = facts.national
     end = facts.month_end(12)
     if report is None or facts.today <= end or report.as_of < end - _LAST_WEEK:
         return None
-    standing = report.rank_among_peers(facts.unit, measure)
-    return standing.median - standing.percent >= _FINAL_GAP if standing else None
+    peer_rank = report.rank_among_peers(facts.unit, measure)
+    return peer_rank.median - peer_rank.percent >= _FINAL_GAP if peer_rank else None
 
 
 def _unfinished(project: ProjectFacts, deadline: dt.date) -> bool | None:
+    """Return whether a project was unfinished at the deadline, or None if the reports do not show that yet."""
     status = project.status
     if status and status.finished_on:
         return status.finished_on > deadline
@@ -204,6 +211,7 @@ def _is_withdrawn(evidence: dict[str, Any], facts: YearFacts) -> bool:
 
 
 def _update_signal(signal: Signal, results: Results, facts: YearFacts) -> None:
+    """Store a rule's findings as the signal's items, and delete the items whose first evidence was withdrawn."""
     items = {item.key: item for item in signal.items}
     for key, finding in results.items():
         if isinstance(finding, WarningFinding):

@@ -1,5 +1,8 @@
 """The six early-warning rules, as pure functions of a year's facts.
 
+A unit is a province or cluster, and its peers are the other units of its kind. A `measure` is "paid", or "used" for
+paid plus committed. Month 1 of the fiscal year is October.
+
 Increase a rule's version when you change what it flags.
 """
 
@@ -20,13 +23,14 @@ from workflows.budget.monitoring.reports.status import ReportedStatus
 from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
 from workflows.budget.monitoring.signals.states import UNIT, WarningRule
 
+# One million baht. Smaller amounts raise no warning.
 MIN_SATANG: Final = 1_000_000_00
 UNIT_GAP: Final = 15  # percentage points
 PROJECT_GAP: Final = 30
 MIN_PEERS: Final = 5
 MIN_SLIP_DAYS: Final = 30
 MAX_TOPICS: Final = 5
-OWN_DATA_DAYS: Final = 120  # a quarter, and the time to report on it
+OWN_DATA_DAYS: Final = 120  # The maximum age of a unit's own figures: a quarter, and the time to report on it.
 NATIONAL_DATA_DAYS: Final = 45
 
 
@@ -98,7 +102,7 @@ def off_pace(facts: YearFacts) -> Results:
 
 
 def leftover(facts: YearFacts) -> Results:
-    """Flag the Y2 projects that the released money can fund in full, in rank order."""
+    """Flag the reserve (Y2) projects that other projects' leftover money can fund in full, in rank order."""
     results: Results = {}
     free = facts.leftover
     for project_id, need in facts.standby.items():
@@ -182,18 +186,21 @@ def _percent(money: BudgetPosition, measure: str) -> Decimal | None:
 def _check_unit_spending(facts: YearFacts, measure: str) -> WarningFinding | UnflaggedReason:
     """Flag a unit that is in the last tenth of its peers, far below their median and not on target."""
     report = facts.national
-    standing = report.rank_among_peers(facts.unit, measure) if report else None
-    if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
+    peer_rank = report.rank_among_peers(facts.unit, measure) if report else None
+    if (
+        not (report and peer_rank and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS))
+        or peer_rank.count < MIN_PEERS
+    ):
         return UnflaggedReason.UNKNOWN
     money = report.units[facts.unit]
     target = facts.targets.at(report.as_of, measure)
     amount = money.uncommitted if measure == "used" else money.budget - money.paid
-    on_target = target is not None and standing.percent >= target.percent
-    lower = sum(percent < standing.percent for percent in report.peers(facts.unit, measure).values())
-    in_last_tenth = lower * 10 < standing.count
-    if on_target or not in_last_tenth or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
+    on_target = target is not None and peer_rank.percent >= target.percent
+    lower = sum(percent < peer_rank.percent for percent in report.peers(facts.unit, measure).values())
+    in_last_tenth = lower * 10 < peer_rank.count
+    if on_target or not in_last_tenth or amount < MIN_SATANG or peer_rank.median - peer_rank.percent < UNIT_GAP:
         return UnflaggedReason.PASSED
-    evidence = _benchmark_evidence(standing.percent, _Benchmark("peers", standing.median))
+    evidence = _benchmark_evidence(peer_rank.percent, _Benchmark("peers", peer_rank.median))
     evidence |= {"national_id": report.id, **_amount_evidence(money)}
     if target:
         evidence |= {"target": f"{target.percent:.1f}", "target_on": str(target.due_on)}

@@ -1,4 +1,4 @@
-"""The rules and the states of a signal."""
+"""The early-warning rules, and the states of a signal, which is what one rule has found in a budget year."""
 
 from __future__ import annotations
 
@@ -9,11 +9,17 @@ from typing import Final
 class WarningRule(StrEnum):
     """The early-warning rules, the most urgent first."""
 
+    # Too little money is paid or under contract.
     NOT_CONTRACTED = "not_contracted"
+    # Payments are so late that money may be carried over or expire.
     CARRY_OVER = "carry_over"
+    # Projects have postponed their end.
     SLIPPING = "slipping"
+    # Indicators improve too slowly to reach their targets.
     OFF_PACE = "off_pace"
+    # Unneeded money could fund a reserve project.
     LEFTOVER = "leftover"
+    # Many citizens asked for something that has no project.
     NEEDS = "needs"
 
 

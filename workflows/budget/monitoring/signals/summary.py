@@ -1,4 +1,4 @@
-"""Derives a signal's state and totals from its items and the decisions on them."""
+"""Derives the state and totals of a signal (an early warning) from its flagged items and their decisions."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ def totals_of(items: Sequence[SignalItem]) -> tuple[int, int | None]:
 def summarize_signal(signal: Signal, today: dt.date) -> None:
     """Update a signal's summary columns. A task or a reply changes its state, but not its totals."""
     states = item_states(signal, today)
+    # `SignalState` is declared in order of urgency, and the most urgent item decides.
     signal.state = min(states.values(), key=list[str](SignalState).index, default=SignalState.CLEARED)
     counted = ACTIVE if signal.state in ACTIVE else (signal.state,)
     counted_items = [item for item, state in states.items() if state in counted]

@@ -1,6 +1,7 @@
 """Derives the checks that are due one and three years after a project is finished.
 
-The checks are calculated from the reports, so correcting the completion date moves them.
+A check asks whether the project's outputs are in use, and a site visit answers it. The checks are calculated from the
+progress reports, so correcting the completion date moves them.
 """
 
 from __future__ import annotations
@@ -29,6 +30,7 @@ class CompletionCheck:
     """A check of one project, with the visit that answered it."""
 
     project: YearProject
+    # The number of years after completion.
     years: int
     anniversary: dt.date
     visit: Visit | None

@@ -1,4 +1,8 @@
-"""Records, corrects and withdraws visits, and assigns their follow-up."""
+"""Records, corrects and withdraws site visits to projects, and assigns their follow-up.
+
+A finished project is checked after one and three years. A visit answers such a check if it has a verdict, which says
+whether the project's outputs are in use.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ class Site(NamedTuple):
         Planners, leaders and the project's owner record visits. Only planners can change another position's visits.
         """
         may_record = may_report(self.access, self.year, self.project) or may_decide(self.access, self.year.unit)
+        # `capacity` holds the position in which the visit's author was working.
         is_own_visit = visit is None or split_capacity(visit.capacity)[0] in self.access.groups
         return may_record and (is_own_visit or self.access.may_write(self.year.unit))
 

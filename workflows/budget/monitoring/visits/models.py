@@ -21,12 +21,16 @@ class Visit(Base):
     visited_on: Mapped[Day]
     visitors: Mapped[Txt]
     finding: Mapped[Txt]
+    # For a check after completion, the number of years since the project was finished.
     check_years: Mapped[int | None]
+    # A `UsageVerdict`, which says whether the project's outputs are in use, or empty.
     verdict: Mapped[Txt]
+    # What the visitors ask the project's office to do.
     follow_up: Mapped[Txt] = mapped_column(default="")
     follow_up_result: Mapped[Txt | None]
     process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
     recorded_by: Mapped[Txt]
+    # The position in which the author was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
     changed_by: Mapped[Txt | None]  # who last corrected or withdrew it
@@ -55,6 +59,7 @@ class Photo(Base):
     width: Mapped[int]
     height: Mapped[int]
     taken_on: Mapped[Day | None]
+    # A `Location`, such as "at_site".
     location: Mapped[Txt]
     caption: Mapped[Txt] = mapped_column(default="")
     recorded_by: Mapped[Txt]

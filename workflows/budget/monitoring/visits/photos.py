@@ -77,7 +77,7 @@ def approve_photo(
     """Record that a planner has looked at a photograph, and that the public may see it with this caption.
 
     Raises:
-        BudgetChanged: A colleague has changed the caption since the planner saw it as `seen`.
+        BudgetChanged: A colleague has changed the caption since the planner saw `seen_caption`.
     """
     site, visit = editable_visit(uow, year_id, visit_id)
     site.access.require_write(site.year.unit)

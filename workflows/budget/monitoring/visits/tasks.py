@@ -1,4 +1,8 @@
-"""Gives each office one task for its due checks, and records the answers to checks and follow-ups."""
+"""Gives each office one task for its due checks, and records the answers to checks and follow-ups.
+
+A check asks whether a project's outputs are in use, one and three years after its completion. A follow-up is a task
+that visitors give to the project's office after a site visit.
+"""
 
 from __future__ import annotations
 
@@ -87,6 +91,7 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckReq
     requested_keys = {key for request in requests for key in request.checks}
     checks = [check for check in load_completion_checks(uow.session, [year.id], today) if check.visit is None]
     due = [check for check in checks if check.is_due(today) and check.accepts(today)]
+    # A check that is a year overdue gets no new task.
     due = [check for check in due if check.key in requested_keys or today < years_after(check.opens_on, 1)]
     positions = staffed_positions(uow, {check.project.owner for check in due})
     keys_by_position = defaultdict(list)

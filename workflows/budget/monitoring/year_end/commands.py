@@ -1,4 +1,8 @@
-"""Releases leftover money and records the year end. A correction appends the difference."""
+"""Releases leftover money and records the year end. A correction appends the difference.
+
+An activity releases money that it no longer needs into the year's free funds. At the year end, unpaid money is carried
+over into the next year, is returned, or lapses (expires).
+"""
 
 from __future__ import annotations
 
@@ -74,7 +78,7 @@ def settle_year(
 ) -> None:
     """Record the year-end list, using the suggestion for each row that has no decision.
 
-    `seen` is the digest of the list that the user saw.
+    `seen_digest` identifies the list that the user saw.
     """
     year, settlement = _lock_settlement(uow, year_id)
     decisions = decisions or {}

@@ -1,6 +1,7 @@
 """The year-end list. It suggests what happens to unpaid money, and turns decisions into movements.
 
-A decision states totals, so the same list records the year end, corrections and the expiry of carried money.
+Unpaid money is carried over into the next year, is returned, or lapses (expires). A decision states totals, so the same
+list records the year end, corrections and the expiry of carried money.
 """
 
 from __future__ import annotations
@@ -33,8 +34,10 @@ class SettlementDecision(NamedTuple):
 class SettlementRow:
     """One activity in the year-end list. The row whose key is None holds the money outside all activities."""
 
+    # The activity's id.
     key: int | None
     money: BudgetPosition
+    # Whether the carry-over period has ended.
     expired: bool
 
     @property
@@ -93,6 +96,7 @@ class Settlement:
     def __init__(self, session: Session, year: BudgetYear, today: dt.date) -> None:
         self.position = position = load_year_position(session, year.id)
         self.last_day = last_day(year)
+        # The last day of a regular carry-over, and that of its longest extension.
         self.limits = carry_over_limits(year)
         self.until = position.extended_until or self.limits[0]
         self.is_over = today > self.last_day
