@@ -116,9 +116,8 @@ def judgements_by_issue(notes: Iterable[EvaluationNote], figures: EvaluationFigu
     judgements: dict[str, list[EvaluationNote]] = {key: [] for key in keys}
     for note in sorted(notes, key=lambda note: (note.evaluation.first_year, -note.evaluation.last_year)):
         if note.text and not note.is_lesson:
-            judgements[
-                note.about if note.about in keys else by_name.get(without_number(note.about_name), OVERALL)
-            ].append(note)
+            key = note.about if note.about in keys else by_name.get(without_number(note.about_name), OVERALL)
+            judgements[key].append(note)
     return judgements
 
 

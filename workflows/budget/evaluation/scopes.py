@@ -86,6 +86,6 @@ def previous_scope(session: Session, document: Document) -> EvaluationScope | No
 
 def _periods(unit: str, cycle: Cycle) -> tuple[EvaluationScope, EvaluationScope]:
     """Return the period of the cycle's plan, and the five years before it."""
-    return EvaluationScope(unit, cycle.plan_from, cycle.plan_to), EvaluationScope(
-        unit, cycle.plan_from - PLAN_YEARS, cycle.plan_from - 1
-    )
+    plan_period = EvaluationScope(unit, cycle.plan_from, cycle.plan_to)
+    previous_period = EvaluationScope(unit, cycle.plan_from - PLAN_YEARS, cycle.plan_from - 1)
+    return plan_period, previous_period

@@ -141,9 +141,8 @@ def _require_available_funds(uow: Context, position: YearPosition, needed: Mappi
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
         source = position.of(activity_id)
-        unspent = (
-            (source.budget or 0) - source.reserved - source.lapsed - source.returned
-        )  # reversed payments add no budget
+        # Negative (reversed) payments raise `available`, but must not add budget.
+        unspent = (source.budget or 0) - source.reserved - source.lapsed - source.returned
         available = max(0, min(source.available or 0, unspent))
         if amount > available:
             name = activity_name(uow, activity_id)

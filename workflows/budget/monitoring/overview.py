@@ -120,9 +120,8 @@ class MonitoringOverview:
     def indicator_counts(self) -> tuple[int, int]:
         """The number of indicators that are on track, and the number that have enough data to be judged."""
         states = [indicator.state for indicator in self.indicators.rows] if self.indicators else []
-        return states.count(IndicatorState.ON_TRACK), states.count(IndicatorState.ON_TRACK) + states.count(
-            IndicatorState.BEHIND
-        )
+        on_track = states.count(IndicatorState.ON_TRACK)
+        return on_track, on_track + states.count(IndicatorState.BEHIND)
 
     @property
     def late(self) -> list[ProjectSummary]:

@@ -385,9 +385,9 @@ class _ScreeningTableReader:
         if filled_fields:
             if len(filled_fields) > 1 or outcome_in(result_text) not in ("", OUTCOME_COLUMNS[filled_fields[0]]):
                 return ScreeningProblem.BOTH
-            return OUTCOME_COLUMNS[filled_fields[0]], self._amount_field if self._text(
-                row, filled_fields[0]
-            ) in _TICKS else filled_fields[0]
+            outcome_field = filled_fields[0]
+            is_ticked = self._text(row, outcome_field) in _TICKS
+            return OUTCOME_COLUMNS[outcome_field], self._amount_field if is_ticked else outcome_field
         if self._is_filled(row, "unsupported") or (self._text(row, "funded") and self._text(row, "reserve")):
             outcome = outcome if result_text else UNSUPPORTED
         if outcome == UNSUPPORTED and self._is_filled(row, "supported"):

@@ -174,16 +174,12 @@ def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.d
     for year_id, facts in facts_by_year.items():
         _add_money(session, facts, year_id, positions[year_id])
     for year_number in {year.fiscal_year for year in years}:
-        _add_context(
-            session,
-            {
-                year_facts.unit: year_facts
-                for year_facts in facts_by_year.values()
-                if year_facts.fiscal_year == year_number
-            },
-            year_number,
-            today,
-        )
+        facts_by_unit = {
+            year_facts.unit: year_facts
+            for year_facts in facts_by_year.values()
+            if year_facts.fiscal_year == year_number
+        }
+        _add_context(session, facts_by_unit, year_number, today)
     statements = select(LedgerStatement.year_id, LedgerStatement.id).where(
         LedgerStatement.year_id.in_(facts_by_year), ~statement_is_valid()
     )
