@@ -1,4 +1,8 @@
-"""This package's rows of the access table, which state the response that each user gets on each route."""
+"""This package's rows of the access table, which state the response that each user gets on each route.
+
+A row names an example target, the users who are allowed, and the response for everyone else. `ExpectedResponse.UNKNOWN`
+means "not found". `seen_lines` allows everyone who can see a target, and `written_lines` only the listed users.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,7 @@ from web.core.permissions.access_terms import (
 )
 
 _FILES: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN, AccessTarget.FINISHED_PLAN)
+# The rows for a file or remark that does not belong to the plan in the URL.
 _PART_LINES: Final = (
     # A user who may edit the plan gets the same response for another plan's part as for a missing part.
     AccessLine(

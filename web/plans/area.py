@@ -1,4 +1,7 @@
-"""Declares plans, planning cycles and their content to the web application."""
+"""Declares plans, planning cycles and their content to the web application.
+
+The numbers in `Ordered` and `order` are sort keys across all areas. A navigation page's `key` is its keyboard shortcut.
+"""
 
 from __future__ import annotations
 

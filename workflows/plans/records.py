@@ -1,8 +1,9 @@
 """The read model of plans: each table's rows for a plan, which all parts of a page share.
 
-Rules that need a plan's editions, files, decisions or steps filter these lists and run no query of their own. The
-registers are keyed by the ID of the plan unless they say otherwise. Decisions, sendings, steps, invitations, attendance
-and dates are named tuples with the columns of their model, so they cannot be changed.
+A `Register` loads and caches the rows for a key. Rules that need a plan's editions, files, decisions or steps filter
+these lists and run no query of their own. The registers are keyed by the ID of the plan unless they say otherwise.
+Decisions, sendings (submissions), steps, invitations, attendance and dates are named tuples with the columns of their
+model, so they cannot be changed.
 """
 
 from __future__ import annotations
@@ -38,6 +39,7 @@ class RoundRecord(NamedTuple):
 
     consultation: Consultation
     invited_at: dt.datetime | None  # None if nobody was invited
+    # The number of attendees.
     came: int
     has_attendance: bool  # also if it only records absences
     has_opinions: bool

@@ -1,4 +1,8 @@
-"""The enumerations of the planning domain, and the groups of states and outcomes that its rules use."""
+"""The enumerations of the planning domain, and the groups of states and outcomes that its rules use.
+
+In each cycle, a unit (a province or a cluster of provinces) writes a plan in numbered editions. Bodies, which are
+committees and signers, decide on it. A "registered" plan was approved before its unit used the application.
+"""
 
 from __future__ import annotations
 
@@ -140,7 +144,7 @@ class DecisionSubject(StrEnum):
     """The subject of a decision."""
 
     PLAN = "plan"
-    REVIEW = "review"  # revise or no change
+    REVIEW = "review"  # Whether to revise the plan this year.
     CRITERIA = "criteria"
 
 
@@ -186,6 +190,7 @@ class OpinionChannel(StrEnum):
     INVITED = "invited"
     MEETING = "meeting"
     PAPER = "paper"
+    # The messaging app LINE.
     LINE = "line"
     AGENCY = "agency"
 
@@ -194,6 +199,7 @@ class OpinionState(StrEnum):
     """Whether an opinion is to be answered."""
 
     HELD = "held"  # flagged as doubtful, until a person admits or withholds it
+    # Admitted, and so to be answered.
     IN = "in"
     WITHHELD = "withheld"
     WITHDRAWN = "withdrawn"  # by its sender

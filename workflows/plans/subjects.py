@@ -1,4 +1,8 @@
-"""Finds the variables of a diagram that control who decides, whether and on what, and what is reported."""
+"""Finds the variables of a BPMN diagram that influence a formal decision.
+
+They determine who decides, whether a decision is needed, what it is about and what is reported. The engine calls them
+"subjects".
+"""
 
 from __future__ import annotations
 

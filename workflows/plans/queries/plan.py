@@ -1,4 +1,8 @@
-"""Reads the data for a plan's page, such as its status, open tasks and next stage, and summaries for lists."""
+"""Reads the data for a plan's page, such as its status, open tasks and next stage, and summaries for lists.
+
+A plan (`Document`) belongs to one unit, a province or a cluster of provinces, in one planning cycle. Its editions are
+its numbered versions, and bodies are the committees and officials who decide on them.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +64,7 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
-    standing: str  # see workflows.plans.tracking.plan_status.standings_of
+    standing: str  # The status that users see, which is more detailed than `state`. See `plan_statuses`.
 
     @property
     def awaits_circular(self) -> bool:
@@ -99,13 +103,14 @@ class PlanPage:
         self.submission_number = document.submission_number
         self.announced_on = document.announced_on
         self.url = document.url
+        # The plan's code in eMENSCR, the national system for monitoring government plans.
         self.emenscr_code = document.emenscr_code
 
     @lazy_property
     def summary(self) -> PlanSummary:
         """The plan as lists show it."""
-        standing = plan_statuses(self._session, [self._document])[self._document.id]
-        return summary_of(self._document, self._cycle, self._unit, standing)
+        status = plan_statuses(self._session, [self._document])[self._document.id]
+        return summary_of(self._document, self._cycle, self._unit, status)
 
     @lazy_property
     def steps(self) -> tuple[StepView, ...]:
@@ -266,8 +271,8 @@ def plan_summaries(
     if units is not None:
         query = query.where(Document.unit.in_(units))
     rows = session.execute(query).all()
-    standings = plan_statuses(session, [row[0] for row in rows])
-    return [summary_of(document, plan_cycle, unit, standings[document.id]) for document, plan_cycle, unit in rows]
+    statuses = plan_statuses(session, [row[0] for row in rows])
+    return [summary_of(document, plan_cycle, unit, statuses[document.id]) for document, plan_cycle, unit in rows]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
@@ -285,7 +290,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     return page
 
 
-def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str) -> PlanSummary:
+def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, status: str) -> PlanSummary:
     """Return a plan as lists show it."""
     return PlanSummary(
         plan_key=document.plan_key,
@@ -298,5 +303,5 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str)
         cycle=cycle.code,
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
-        standing=standing,
+        standing=status,
     )

@@ -1,6 +1,7 @@
 """Reads the origin of work recorded from paper: its real date, and who entered and confirmed it.
 
-In a row with a `paper_id`, the actor is the recorder and the timestamp is the time of entry.
+In a row with a `paper_id`, the actor is the recorder and the timestamp is the time of entry. "Adoption" is the day on
+which a province or cluster began to use the application.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ class Provenance:
     request_id: int
     kind: str
     stage: str
+    # The letter's number, or a description of the evidence.
     reference: str
     dated: dt.date
     recorded_by: str

@@ -1,4 +1,8 @@
-"""Filters a plan's page for one reader, removing the editions and names that they may not see."""
+"""Filters a plan's page for one reader, removing the editions and names that they may not see.
+
+A user's `capacity` is the position in which they act, and determines their kind of `Reader`. `Reader.OWN` belongs to
+the province or cluster that writes the plan. A partner is an outside organisation with limited access.
+"""
 
 from __future__ import annotations
 
@@ -92,7 +96,9 @@ class _ReaderView:
         if name == "files" and self._reader is Reader.OWN:
             return _mark_partner_access(attribute, self._reached.stage_of_plan()) if attribute else ()
         if name == "files":
+            # `whole` says whether the reader may read the files that belong to no edition.
             return _readable_files(attribute, self._reader) if self._readable.whole else ()
+        # "owed" lists the agencies that were asked for data, with their replies.
         if name == "owed" and self._reader not in AGENCY_DATA_READERS:
             reader_unit = split_group(self._position)[1]
             return tuple(row if row.unit == reader_unit else _without_data(row) for row in attribute)

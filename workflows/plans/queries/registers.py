@@ -1,4 +1,9 @@
-"""Builds the views of a plan's editions, files, decisions and inputs for display."""
+"""Builds the views of a plan's editions, files, decisions and inputs for display.
+
+An edition is a numbered version of a plan, and a body is a committee or official who decides on it. Inputs are what
+provinces contribute to their cluster's plan. In all views, `capacity` is the position in which the user acted, and
+`paper_id` is set if the work was done on paper and entered later. A `Register` loads and caches a table's rows by plan.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +65,7 @@ class FileView(Upload):
     size: int
     uploaded_by: str
     edition: int | None
+    # Whether the file was inherited from an earlier edition.
     copied: bool
     went_out: bool = False  # a plan-level file that existed when an edition was submitted
     superseded_by: tuple[Upload, ...] = ()  # the files that replace this one
@@ -73,6 +79,7 @@ class EditionView:
 
     number: int
     state: str
+    # The edition's status after its latest decision.
     verdict: EditionVerdict
     hash: str
     note: str
@@ -82,6 +89,7 @@ class EditionView:
     files: tuple[FileView, ...]
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
     rival_books: tuple[str, ...] = ()  # names of plan books of which one may have been meant to replace another
+    # When the edition became read-only.
     sealed_at: dt.datetime | None = None
 
     @property
@@ -111,6 +119,7 @@ class DecisionView:
     remarks: tuple[str, ...] = ()
     correction: str = ""  # why this version replaces an earlier one
     is_replaced: bool = False
+    # The deadline that a return or postponement set.
     fix_by: dt.date | None = None
     task_id: str | None = None  # corrections keep the task of the original decision
     paper_id: int | None = None
@@ -368,6 +377,7 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     for member, opened_at in (*((row[0], row[1]) for row in members), *((province, None) for province in external)):
         member_inputs: Sequence[ClusterInput] = inputs_by_province.get(member.unit, ())
         joined_after_closing = (
+            # `joining` is the order in which units were added to the cycle.
             closed_at is not None and member.joining > cluster.joining and (opened_at is None or opened_at > closed_at)
         )
         views += [

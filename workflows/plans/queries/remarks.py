@@ -1,4 +1,9 @@
-"""Reads the remarks on a unit's plans, with when each is due and its status in a given plan."""
+"""Reads the remarks on a unit's plans, with when each is due and its status in a given plan.
+
+A remark (`Observation`) is a reviewing body's comment, which the province or cluster (the unit) must answer in an
+edition of a plan. An unanswered remark is carried over to a later year's plan of the same family: development plans, or
+annual action plans. Promises made in a consultation are tracked as remarks too.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +76,7 @@ class CarryingView:
 
     document_id: int
     fiscal_year: int
+    # A `CarriedBy` value: the event that caused it.
     why: str
     reason: str
     at: dt.datetime
@@ -85,13 +91,17 @@ class ObservationView:
     unit: str
     body: str
     text: str
+    # The position that must answer.
     owner: str
+    # The number of the edition on which the remark was made.
     raised_on: int | None
     raised_at: dt.datetime
     due_fiscal_year: int  # the first year in which the remark is due
     due_in: DueIn
     state: str
+    # The planners' evidence of their answer.
     proof: str
+    # The number of the edition that answered the remark.
     closed_in: int | None
     closed_document_id: int | None
     closed_at: dt.datetime | None
@@ -117,7 +127,7 @@ class RemarkInPlan:
 
     remark: ObservationView
     status: RemarkStatus
-    is_named: bool  # the plan was announced while the remark was open
+    is_named: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,9 +209,9 @@ def _classify_remarks(document: Document, year: int, remarks: Sequence[Observati
         carry_causes = {carry_over.why for carry_over in remark.carried if carry_over.document_id == document.id}
         if remark.is_promised_after(year):
             carry_causes.clear()  # earlier releases carried promises over with the announcement
-        standing = _status_in_plan(remark, document, year, carry_causes)
-        if standing is not None:
-            plan_remarks.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in carry_causes))
+        status = _status_in_plan(remark, document, year, carry_causes)
+        if status is not None:
+            plan_remarks.append(RemarkInPlan(remark, status, is_named=CarriedBy.ANNOUNCEMENT in carry_causes))
     plan_remarks.sort(key=lambda entry: entry.status is RemarkStatus.NEW)
     return RemarksOfPlan(document.plan_key, document.title, tuple(plan_remarks))
 

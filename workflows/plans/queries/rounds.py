@@ -1,4 +1,8 @@
-"""Builds the views of a plan's consultation rounds: invitations, attendance, opinions and answers."""
+"""Builds the views of a plan's consultation rounds: invitations, attendance, opinions and answers.
+
+In a round, organisations and the public comment on a draft plan. Opinions "from tasks" are those of invited offices and
+those in the meeting's minutes. A disposition is the kind of answer that an opinion got, such as accepted.
+"""
 
 from __future__ import annotations
 
@@ -44,7 +48,7 @@ class AnswerCount(NamedTuple):
 
     disposition: str | None
     opinions: int
-    spoken: int  # how many of these opinions came from tasks
+    spoken: int
 
 
 ANSWER_COUNTS: Final[Register[int, AnswerCount]] = mapped_register(
@@ -90,7 +94,7 @@ class RoundView:
     opinions_until: dt.date | None  # the end that the public site shows
     letter_number: str
     closed_at: dt.datetime | None
-    paper_id: int | None  # set for a round held before adoption, whose attendance and opinions are on paper
+    paper_id: int | None  # Set if the round was held before the unit used the application, and so is on paper.
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +102,7 @@ class ConsultationView(RoundView):
     """One round of consultation, with its participants and opinions."""
 
     edition: int | None
+    # The number of the edition that resulted from the round.
     amended: int | None
     place: str
     channel: str
@@ -111,6 +116,7 @@ class ConsultationView(RoundView):
     offices: Mapping[str, str]  # the positions of invitees who have an inbox, by name
     is_answered: bool
     is_published: bool
+    # The steps that administrators skipped.
     left_out: RoundSkips
     notice: MeetingNotice | None = None
 
@@ -124,7 +130,7 @@ def consultations_of(session: Session, document: Document) -> tuple[Consultation
     """Return a plan's consultation rounds with their participants and opinions."""
     records = ROUNDS.of(session, document.id)
     notices = notices_of(session, [document.id])
-    left_out = skips_of_rounds(session, [record.consultation for record in records])
+    skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
     invited = INVITATIONS.of_each(session, [record.consultation.id for record in records if record.invited_at])
     attended = ATTENDANCE.of_each(session, [record.consultation.id for record in records if record.has_attendance])
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
@@ -133,7 +139,7 @@ def consultations_of(session: Session, document: Document) -> tuple[Consultation
             session,
             row,
             notices.get(row.id),
-            left_out[row.id],
+            skips_by_round[row.id],
             invitations=invited.get(row.id, ()),
             attendance=attended.get(row.id, ()),
             answer_counts=counts.get(row.id, ()),
@@ -161,7 +167,7 @@ def _consultation_view(
     session: Session,
     row: Consultation,
     notice: MeetingNotice | None,
-    left_out: RoundSkips,
+    skips: RoundSkips,
     *,
     invitations: Sequence[Invitation],
     attendance: Sequence[Attendance],
@@ -181,7 +187,7 @@ def _consultation_view(
         summary=STAFF.mask(row.summary),
         opened_at=row.opened_at,
         notice=notice,
-        left_out=left_out,
+        left_out=skips,
         sectors=tuple(
             SectorCount(sector, invited[sector], attended[sector], uninvited[sector])
             for sector in (*Sector, "")

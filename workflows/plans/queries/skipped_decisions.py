@@ -1,4 +1,8 @@
-"""Reads the decisions that were skipped on a plan: by whom, why and on what legal basis."""
+"""Reads the decisions that were skipped on a plan: by whom, why and on what legal basis.
+
+Administrators can skip a step of a running process, including the decision of a body (a committee or signer). A skip is
+stored under the business key of its plan, or of its planning cycle if it affects all plans.
+"""
 
 from __future__ import annotations
 
@@ -159,6 +163,7 @@ def skips_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[in
     skips_by_round = {}
     for consultation in rounds:
         round_skips = tuple(step for step in skips if str(step.run) == str(consultation.process_instance_id))
+        # Any other skip with a legal basis was made on the step that calls the round, and so ended the whole round.
         outer_skips = (
             step for step in round_skips if step.legal_basis and step.element_id not in _REQUIRED_ROUND_STEPS
         )

@@ -1,4 +1,8 @@
-"""Stores and withdraws the versions of a tree, and reads its JSON format."""
+"""Stores and withdraws the versions of a reference tree, and reads its JSON format.
+
+A reference tree is the outline of goals in a national or regional plan. Provincial plans link their projects to its
+nodes.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ class ImportedReferenceNode:
     parent: str | None
     name: str
     kpi: str
+    # Whether a plan may link to the node.
     selectable: bool
 
 

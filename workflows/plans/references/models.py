@@ -1,4 +1,7 @@
-"""The tables of reference trees. Each import adds a version, and triggers make the tables append-only."""
+"""The tables of reference trees, which outline the goals of national and regional plans.
+
+Each import adds a version, and triggers make the tables append-only.
+"""
 
 from __future__ import annotations
 

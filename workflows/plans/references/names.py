@@ -1,4 +1,7 @@
-"""The names of national and regional plans and their goals, for printing outside a transaction."""
+"""The names of national and regional plans and their goals, for printing outside a transaction.
+
+Each such plan is a reference tree, whose nodes are its goals.
+"""
 
 from __future__ import annotations
 

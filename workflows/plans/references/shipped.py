@@ -1,4 +1,4 @@
-"""The built-in top level of the national trees.
+"""The built-in top level of the reference trees, which outline the goals of national plans.
 
 Each applies for fixed years, or until an office imports a tree with the same code.
 """

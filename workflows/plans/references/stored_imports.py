@@ -1,4 +1,7 @@
-"""Reads and applies the import of a reference tree. The page and the command share this module."""
+"""Reads and applies the import of a reference tree, the outline of goals in a national or regional plan.
+
+The web page and the CLI command share this module.
+"""
 
 from __future__ import annotations
 
@@ -88,6 +91,7 @@ def lock_trees(uow: UnitOfWork) -> None:
     """Require an administrator or the operator, and wait for any other change of a tree."""
     if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
         raise NotAuthorized(f"Expected an administrator, but got {uow.actor.id!r}.", act="import_tree")
+    # The nation's row serves as the lock for all trees.
     lock_rows(uow.session, select(Unit.code).where(Unit.code == NATION))
 
 

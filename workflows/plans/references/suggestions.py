@@ -1,4 +1,7 @@
-"""Finds the nodes of a tree whose wording resembles a part of a plan."""
+"""Suggests the goals of a national or regional plan whose wording resembles a part of a provincial plan.
+
+The goals are the nodes of a reference tree.
+"""
 
 from __future__ import annotations
 

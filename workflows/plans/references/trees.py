@@ -1,6 +1,7 @@
-"""Finds the trees that apply to a plan, and their nodes.
+"""Finds the reference trees that apply to a plan, and their nodes.
 
-A node stays readable after a newer version has dropped it.
+A reference tree outlines the goals of a national or regional plan, and projects link to its nodes. A node stays
+readable after a newer version has dropped it.
 """
 
 from __future__ import annotations
@@ -61,6 +62,7 @@ _NODES: Final = select(TreeNode.tree_id, TreeNode.code, TreeNode.name, TreeNode.
 def all_versions(session: Session, *, known_at: dt.datetime | None = None) -> Sequence[TreeVersion]:
     """Return the versions that were imported and not withdrawn, now or by `known_at`, oldest first."""
     rows = [version for version in session.scalars(_NEWEST) if known_at is None or version.imported_at <= known_at]
+    # A withdrawal is a row whose `sha256` names the withdrawn version. Both rows are omitted.
     withdrawals = {version.sha256 for version in rows if version.sha256.startswith(WITHDRAWS)}
     return [
         version for version in reversed(rows) if withdrawals.isdisjoint((version.sha256, f"{WITHDRAWS}{version.id}"))

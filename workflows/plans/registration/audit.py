@@ -1,4 +1,7 @@
-"""Writes registrations to the audit trail, and compares the stored records with it."""
+"""Writes registrations to the audit trail, and compares the stored records with it.
+
+A registration enters a plan that was approved before its province or cluster used the application.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +26,7 @@ if TYPE_CHECKING:
 
 REGISTERED: Final = "plan_registered"
 SUPERSEDED: Final = "registration_superseded"
+# Closes the process to editing by administrators, with the reason in English and Thai.
 CONTRACT: Final = Contract(
     REGISTRATION,
     closed=Reason(

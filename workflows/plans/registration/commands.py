@@ -1,4 +1,8 @@
-"""The approval command that registers a plan, or supersedes a mistaken registration."""
+"""The approval command that registers a plan, or supersedes a mistaken registration.
+
+Registering enters a plan that was approved before its province or cluster (the unit) adopted the application. The
+evidence is the approval letter, and a second person confirms the request.
+"""
 
 from __future__ import annotations
 
@@ -45,21 +49,24 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MAX_LETTER_NUMBER_LENGTH: Final = 200
+# A plan may be approved at most this many years before its period begins.
 _YEARS_AHEAD: Final = 3
 
 
 @dataclass(frozen=True, kw_only=True)
 class RegisterPlan(Command):
-    """Record an approved plan as one sealed edition, with no steps and no decisions."""
+    """Record an approved plan as one sealed (read-only) edition, with no steps and no decisions."""
 
     kind: ClassVar[str] = "register_plan"
 
     unit: str
     period: FiscalYearRange
     approved_on: dt.date
+    # The number of the approval letter.
     letter: str
-    scan: Attachment | None = None  # only the operator may omit it
+    scan: Attachment | None = None  # The scan of that letter. Only the server's operator may omit it.
     book: Attachment | None = None
+    # The imported projects and indicators.
     lists: Lists = field(default_factory=Lists)
     supersedes: str = ""  # the key of a mistaken registration
 
@@ -110,6 +117,7 @@ class RegisterPlan(Command):
         session.add(registration)
         if earlier is not None:
             earlier.document.state = DocumentState.SUPERSEDED
+            # The suffix means "superseded".
             earlier.document.title += " (ถูกแทนที่แล้ว)"
             earlier.cycle.name += " (ถูกแทนที่แล้ว)"
             describe_subjects(session, {earlier.document.plan_key: earlier.document.title})
@@ -117,6 +125,7 @@ class RegisterPlan(Command):
         audit.attest(uow, RegisteredPlan(registration, document, cycle, request), earlier)
         superseded_years = range(earlier.cycle.plan_from, earlier.cycle.plan_to + 1) if earlier else ()
         with uow.as_system():
+            # Link the budget ledger to the registered plan's projects.
             LEDGER_LINKER.get()(uow, {self.unit, earlier.document.unit} if earlier else {self.unit}, superseded_years)
 
     def _check_date(self, uow: UnitOfWork) -> None:
@@ -202,6 +211,7 @@ class RegisterPlan(Command):
                 )
             )
         if self.lists.reports:
+            # Mark the changes as coming from an imported list.
             working_copy.by_list = True
             for content_object in with_offices(session, read_file(self.lists.content.encode())).items.values():
                 working_copy.add(content_object)

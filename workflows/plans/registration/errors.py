@@ -1,4 +1,7 @@
-"""The errors that reject a registration. Their `field` detail names the input to correct."""
+"""The errors that reject the registration of a plan that was approved before the application was in use.
+
+Their `field` detail names the input to correct.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Turns the project and indicator lists of a registration into content, and reports what was not imported."""
+"""Turns the project and indicator lists of a registration into content, and reports what was not imported.
+
+A registration enters an already approved plan, whose lists are uploaded as spreadsheets. An issue is a strategic theme
+under which projects are grouped. Amounts are in satang, the hundredth of a baht.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +43,7 @@ class ListFile(NamedTuple):
 
     name: str
     data: bytes
+    # The user's answers to questions on how to read the file.
     choices: Choices = MappingProxyType({})
 
 
@@ -59,7 +64,7 @@ class ListReport:
 
 @dataclass(frozen=True, slots=True)
 class Lists:
-    """The content that will be sealed, and its totals."""
+    """The content of the plan to be registered, and its totals."""
 
     reports: tuple[ListReport, ...] = ()
     # a canonical content file; its ids differ each time the lists are read
@@ -121,6 +126,7 @@ def _propose_import(content: Content, kind: ListKind, file: ListFile, surroundin
     proposal = propose(
         content, replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]), surroundings
     )
+    # `LEFT` marks a row that the import would leave out.
     if rejected := [row.at for row in proposal.lines if row.state is ImportOutcomeState.LEFT]:
         raise RowsRejected(rows=rejected)
     if len(proposal.after.items) > MAX_OBJECTS:
@@ -131,6 +137,7 @@ def _propose_import(content: Content, kind: ListKind, file: ListFile, surroundin
 
 
 def _with_unlinked_issues(report: ListReport, content: Content) -> ListReport:
+    """Add a finding for each development issue that the list names but that could not be linked."""
     lists_indicators = report.kind == ListKind.INDICATORS
     content_objects = (
         content_object
@@ -144,6 +151,7 @@ def _with_unlinked_issues(report: ListReport, content: Content) -> ListReport:
 
 
 def _unread_cells(proposal: ListImportProposal) -> Iterator[ReaderFinding]:
+    """Yield a finding for each cell whose value could not be imported."""
     for row in proposal.lines:
         for cell in row.cells:
             is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)

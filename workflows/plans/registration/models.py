@@ -1,4 +1,4 @@
-"""The table of registered plans."""
+"""The table of registered plans, which were approved before their province or cluster used the application."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Finds registrations, and says who may register a plan for which unit."""
+"""Finds registrations, and checks who may register a plan for which province or cluster (unit).
+
+A registration enters a plan that was approved before its unit used the application.
+"""
 
 from __future__ import annotations
 

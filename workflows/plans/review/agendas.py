@@ -1,4 +1,9 @@
-"""Merges the agendas of a national body into one task, and removes plans from an agenda."""
+"""Merges the agendas of a national body into one task, and removes plans from an agenda.
+
+Plans go through national review in batches, and `Document.bundle` is a plan's batch number. An agenda is the task in
+which a committee (body) decides on one batch. Agendas are changed through engine repairs, which set variables or move
+tokens in the running process.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +30,7 @@ UNITED: Final = "agendas_united"
 MERGE_REASON: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
 """The reason given for the repairs that merge agendas. It distinguishes them from recalls in the history."""
 REGIONAL: Final = "regional_review"  # this step ends by its own condition when no plan is left
+# Sends the official letter with the Cabinet's results.
 CIRCULAR: Final = "circulate"
 _WHEN_EMPTY: Final = {
     "policy_resolution": (RepairAct.REPEAT, "national_item"),
@@ -130,6 +136,7 @@ def remove_from_agenda(uow: UnitOfWork, document: Document, reason: str) -> None
         PlanStep.element_id.in_(AGENDA_STEPS),
     )
     for task in map(uow.tasks.get, uow.session.scalars(waiting).all()):
+        # "row_place" preserves each plan's original position on the agenda.
         plans = [{"row_place": position, **row} for position, row in enumerate(rows(task.variables.get("plans")))]
         remaining = [row for row in plans if text(row, "plan_key") != document.plan_key]
         if len(remaining) < len(plans):

@@ -1,4 +1,4 @@
-"""Finds the editions of a plan that can answer a remark.
+"""Finds the editions (versions) of a plan that can answer a reviewer's remark.
 
 Such an edition was written after the remark, was not sent back, and can still be approved.
 

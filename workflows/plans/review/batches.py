@@ -1,7 +1,10 @@
 """Groups the plans in national review into batches, which the stored data calls bundles.
 
-Plans that arrive for the first time are collected until all have arrived or the intake is closed. A later plan opens
-the next batch. Plans that a body returned or postponed form their own batch for that body's next meeting.
+The intake collects the plans that arrive for the first time, until all have arrived or it is closed. A later plan opens
+the next batch. Plans that a body (committee) returned or postponed form their own batch for that body's next meeting.
+
+`Document.bundle` is a plan's batch number, and `Cycle.bundle` the last number used. `Cycle.gathering` is the number of
+the open intake. Zero means none. The returned dictionaries become variables of the review process.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""The actions of the national review, and what its diagrams must keep so that every plan gets its result."""
+"""The steps that the diagrams of the national review must keep, so that every plan gets its result.
+
+A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
+that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+explanation that the editor shows in English and Thai.
+
+The intake collects submitted plans into a "bundle" (batch), which goes to the regional subcommittees, the policy
+committee and the Cabinet.
+"""
 
 from __future__ import annotations
 
@@ -76,6 +84,7 @@ _SETTLES: Final = Reason(
 )
 _BUNDLES: Final = "bundle"  # the sub-process in which batches go to the bodies in parallel
 _LETTERS: Final = "desk_here"  # the gateway that asks whether the review comes by letter
+# Sample process variables. A requirement with `when` applies only on the paths that such values select.
 _ARRIVED_BY_LETTER: Final = {"arrival.recorders": "the planning office"}
 _FOR_REGIONS: Final = {"formed.body": "regional_subcommittee"}
 _APPROVED: Final = {"settled": ["a plan"]}

@@ -1,7 +1,8 @@
 """Corrects a recorded decision by adding a new version, as long as nobody has acted on it.
 
 The old version is kept. A change that would send the plan along a different path needs a recall instead (see
-`recalls`).
+`recalls`). All outcomes in `FORWARD` pass the plan on to the next deciding body, so one may replace another. A
+decision's `word` is its outcome's label, and `fix_by` is the deadline that it sets.
 """
 
 from __future__ import annotations
@@ -169,7 +170,7 @@ def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, ed
             observation.decision_id = new.id
         elif observation.state == ObservationState.OPEN and observation.id not in carried:
             session.delete(observation)
-    about = DecisionTarget(
+    target = DecisionTarget(
         cycle=session.get_one(Cycle, new.cycle_id),
         body=DecisionBody(new.body),
         subject=DecisionSubject(new.subject),
@@ -177,5 +178,5 @@ def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, ed
         edition=edition,
     )
     for remark in remarks_to_add:
-        add_observation(session, about, remark, decision=new, now=uow.now)
+        add_observation(session, target, remark, decision=new, now=uow.now)
     session.flush()

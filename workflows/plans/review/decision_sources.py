@@ -1,6 +1,9 @@
 """Verifies that a decision comes from a completed or lawfully skipped task.
 
-The task must concern the same edition, and its decision is recorded only once.
+In a diagram, a user task makes a decision and a later service task records it. These checks prevent a retry, a manual
+repair or an edited diagram from recording a decision that nobody made. The task must concern the same edition (version)
+of the plan, and its decision is recorded only once. `context.after` is the user task that directly led to the service
+task, if any.
 """
 
 from __future__ import annotations
@@ -25,7 +28,7 @@ from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
 
 _MAX_STEPS: Final = 1_000  # per kind of step in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation
-# decision variables for letters, where a refusal means "not signed"
+# The decision variables of letters, for which a refusal means "not signed".
 _LETTERS: Final = frozenset({"signature", "invitation"})
 _REFUSALS: Final = frozenset(
     {DecisionOutcome.RETURN, DecisionOutcome.REJECT, DecisionOutcome.DEFER, DecisionOutcome.DISAGREE}
@@ -35,7 +38,7 @@ IsRecorded = Callable[[PlanStep], bool]
 """A function that returns whether a task's decision has already been carried out."""
 
 
-def ensure_decided(context: HandlerContext, about: DecisionTarget, is_recorded: IsRecorded | None = None) -> Actor:
+def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded: IsRecorded | None = None) -> Actor:
     """Return who made the decision that a service task is about to record, including on a retry.
 
     Callers pass `is_recorded` for a decision that creates no `Decision` row.
@@ -47,36 +50,39 @@ def ensure_decided(context: HandlerContext, about: DecisionTarget, is_recorded: 
     session = context.session
     work = process.elements[context.element_id].work if process is not None else None
     if process is None or work is None or (variable := DECISION_INPUTS.get(work.type.text)) is None:
-        raise _no_decision_error(context, about)
+        raise _no_decision_error(context, target)
     deciding_elements = tasks_deciding(process, context.element_id)
-    position = None if variable == "announcement" else position_of(session, about.body, about.document)
+    position = None if variable == "announcement" else position_of(session, target.body, target.document)
     outcome = text(mapping(context.variables.get(variable)), "outcome")
-    document_id = about.document.id if about.document is not None else None
-    query = select(PlanStep).where(PlanStep.cycle_id == about.cycle.id, PlanStep.process_id == context.process_id)
+    document_id = target.document.id if target.document is not None else None
+    query = select(PlanStep).where(PlanStep.cycle_id == target.cycle.id, PlanStep.process_id == context.process_id)
     query = query.where(PlanStep.element_id.in_(deciding_elements)).order_by(PlanStep.id.desc())
     query = query.where(PlanStep.document_id.is_(None) | (PlanStep.document_id == document_id))
     if context.after is not None and (step := session.scalar(query.where(PlanStep.task_id == context.after.id))):
         chosen = context.after.outcome
+        # A refusal in the task must not be recorded as a signature or an approval.
         is_reversed = chosen in _REFUSALS and (variable in _LETTERS or (outcome != chosen and outcome in FORWARD))
         if not is_reversed and has_authority(session, step, position, context.actor, context.now):
             return context.actor
-    # National review has many plans.
-    elif about.document is not None and about.document.plan_key != context.business_key:
+    # National review has many plans, so any unrecorded task of the cycle may be the source.
+    elif target.document is not None and target.document.plan_key != context.business_key:
         steps = session.scalars(query.limit(_MAX_STEPS)).all()
         if unrecorded := [
             candidate
             for candidate in steps
-            if _is_unrecorded(session, candidate, about) and _was_authorised(context, candidate, position)
+            if _is_unrecorded(session, candidate, target) and _was_authorised(context, candidate, position)
         ]:
-            return _identify_decider(context, unrecorded, about.document)
+            return _identify_decider(context, unrecorded, target.document)
     elif step := session.scalar(query.where(PlanStep.document_id == document_id).limit(1)):
         is_void = (variable in _LETTERS and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
         is_source = (
-            not is_void and _ended_with_outcome(session, step, about, outcome) and _is_unrecorded(session, step, about)
+            not is_void
+            and _ended_with_outcome(session, step, target, outcome)
+            and _is_unrecorded(session, step, target)
         )
         if is_source and _was_authorised(context, step, position):
             return Actor(step.actor, step.capacity or "") if step.actor else context.actor
-    raise _no_decision_error(context, about)
+    raise _no_decision_error(context, target)
 
 
 def _was_authorised(context: HandlerContext, step: PlanStep, position: str | None) -> bool:
@@ -87,9 +93,9 @@ def _was_authorised(context: HandlerContext, step: PlanStep, position: str | Non
     return has_authority(context.session, step, position, actor, step.done_at or context.now)
 
 
-def _no_decision_error(context: HandlerContext, about: DecisionTarget) -> DecidedByOthers:
+def _no_decision_error(context: HandlerContext, target: DecisionTarget) -> DecidedByOthers:
     return DecidedByOthers(
-        f"Expected a decision of {about.body} that is not on record yet, but there is none; let it decide again. "
+        f"Expected a decision of {target.body} that is not on record yet, but there is none; let it decide again. "
         "If the diagram gives its task to another role, first restore the role and migrate the instance.",
         element_id=context.element_id,
     )
@@ -112,8 +118,8 @@ def ensure_once(context: HandlerContext, document: Document, is_recorded: IsReco
         DecidedByOthers: No task authorised it, or it has already been carried out.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
-    about = DecisionTarget(cycle=cycle, body=signer_of(document), subject=DecisionSubject.REVIEW, document=document)
-    ensure_decided(context, about, is_recorded)
+    target = DecisionTarget(cycle=cycle, body=signer_of(document), subject=DecisionSubject.REVIEW, document=document)
+    ensure_decided(context, target, is_recorded)
 
 
 def has_invited(session: Session, signed: PlanStep) -> bool:
@@ -152,48 +158,48 @@ def _identify_decider(context: HandlerContext, unrecorded: Sequence[PlanStep], d
     return people.pop() if len(people) == 1 else context.actor
 
 
-def _ended_with_outcome(session: Session, step: PlanStep, about: DecisionTarget, outcome: str) -> bool:
+def _ended_with_outcome(session: Session, step: PlanStep, target: DecisionTarget, outcome: str) -> bool:
     """Return whether a task ended with this outcome, on this edition."""
     # A letter's step also reports SIGN when it is skipped.
-    is_only_letter = about.edition is None and outcome == DecisionOutcome.SIGN
+    is_only_letter = target.edition is None and outcome == DecisionOutcome.SIGN
     if (
         step.outcome
         and outcome
         and step.outcome not in (outcome, DecisionOutcome.SKIPPED if is_only_letter else outcome)
     ):
         return False
-    if about.document is None or about.edition is None or step.done_at is None:
+    if target.document is None or target.edition is None or step.done_at is None:
         return True
-    return last_submitted_edition_at(session, about.document, step.done_at) in (None, about.edition.number)
+    return last_submitted_edition_at(session, target.document, step.done_at) in (None, target.edition.number)
 
 
-def _has_legal_basis(session: Session, step: PlanStep, about: DecisionTarget) -> bool:
+def _has_legal_basis(session: Session, step: PlanStep, target: DecisionTarget) -> bool:
     """Return whether a task was skipped on a legal basis, as opposed to bypassed by a move."""
-    keys = [about.cycle.code, *([about.document.plan_key] if about.document is not None else [])]
+    keys = [target.cycle.code, *([target.document.plan_key] if target.document is not None else [])]
     lawful = select(SkippedPlanStep.task_id).where(
         SkippedPlanStep.business_key.in_(keys), SkippedPlanStep.legal_basis != ""
     )
     return any(step.task_id in tasks.split() for tasks in session.scalars(lawful.limit(_MAX_STEPS)))
 
 
-def _is_unrecorded(session: Session, step: PlanStep, about: DecisionTarget) -> bool:
+def _is_unrecorded(session: Session, step: PlanStep, target: DecisionTarget) -> bool:
     """Return whether a task was completed or skipped, and its decision is not recorded yet.
 
     Decisions that do not name their task are matched by plan, body, subject and time.
     """
-    is_skipped = step.outcome == DecisionOutcome.SKIPPED and _has_legal_basis(session, step, about)
+    is_skipped = step.outcome == DecisionOutcome.SKIPPED and _has_legal_basis(session, step, target)
     if step.state == StepState.OPEN:
         return is_skipped  # The task is being skipped right now.
     if step.state != StepState.DONE and not is_skipped:
         return False
     matches_without_task = (
         Decision.task_id.is_(None)
-        & (Decision.document_id == (about.document.id if about.document is not None else None))
-        & (Decision.body == about.body)
-        & (Decision.subject == about.subject)
+        & (Decision.document_id == (target.document.id if target.document is not None else None))
+        & (Decision.body == target.body)
+        & (Decision.subject == target.subject)
         & (Decision.at >= (step.done_at or step.opened_at))
     )
     recorded = select(Decision.id).where(
-        Decision.cycle_id == about.cycle.id, (Decision.task_id == step.task_id) | matches_without_task
+        Decision.cycle_id == target.cycle.id, (Decision.task_id == step.task_id) | matches_without_task
     )
     return session.scalar(recorded.limit(1)) is None

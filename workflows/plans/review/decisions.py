@@ -1,4 +1,8 @@
-"""Records the decisions of bodies, each tied to an edition and its hash, and their remarks."""
+"""Records the decisions of bodies, each tied to an edition and its hash, and their remarks.
+
+A body is a committee or signer, and an edition is a version of a plan. A remark (`Observation`) is a comment that the
+planners must answer. A `Pin` is a draft remark on one object of the plan, which becomes a remark when the body decides.
+"""
 
 from __future__ import annotations
 
@@ -87,8 +91,8 @@ def record(
 ) -> Decision:
     """Record a decision, mark its edition as decided, and open its remarks.
 
-    With `of_agenda`, the plan's cluster or member provinces are not notified here. `notify_meeting_results` notifies
-    them once for the whole meeting.
+    With `is_agenda_item`, the plan's cluster or member provinces are not notified here. `notify_meeting_results`
+    notifies them once for the whole meeting.
 
     Raises:
         NotTheEndingBody: A national body would end a plan, but the cycle reserves that for another body.
@@ -125,6 +129,7 @@ def record(
         actor=actor.id,
         capacity=actor.capacity,
         at=now,
+        # The outcome's label in the form.
         word=text(mapping(values.get("words")), outcome),
         remarks=join_points(remarks),
         task_id=text(values, "task_id") or None,
@@ -149,40 +154,40 @@ def record(
     return recorded
 
 
-def _source_paper(session: Session, about: DecisionTarget) -> PaperRecord | None:
+def _source_paper(session: Session, target: DecisionTarget) -> PaperRecord | None:
     """Return the paper record from which a decision is being entered, if any."""
-    if about.body in NATIONAL or about.document is None:
-        return about.paper_record
-    if about.subject is DecisionSubject.REVIEW:
+    if target.body in NATIONAL or target.document is None:
+        return target.paper_record
+    if target.subject is DecisionSubject.REVIEW:
         step = "decide_review"
-    elif about.body in SIGNERS:
+    elif target.body in SIGNERS:
         step = SIGNING
     else:
         step = COMMITTEE
-    return paper_record_of_latest_step(session, about.document, [step])
+    return paper_record_of_latest_step(session, target.document, [step])
 
 
-def _pending_pins(session: Session, about: DecisionTarget) -> Sequence[Pin]:
-    if about.body not in NATIONAL or about.document is None or about.edition is None:
+def _pending_pins(session: Session, target: DecisionTarget) -> Sequence[Pin]:
+    if target.body not in NATIONAL or target.document is None or target.edition is None:
         return ()
-    return find_pending_pins(session, about.document, about.edition.number, about.body)
+    return find_pending_pins(session, target.document, target.edition.number, target.body)
 
 
 def add_observation(
-    session: Session, about: DecisionTarget, remark: str, *, decision: Decision | None, now: dt.datetime
+    session: Session, target: DecisionTarget, remark: str, *, decision: Decision | None, now: dt.datetime
 ) -> Observation:
     """Open a remark for the unit's drafters, due in the year that `due_year` calculates."""
-    document = about.document
+    document = target.document
     assert document is not None
     observation = Observation(
         document_id=document.id,
         decision_id=decision.id if decision is not None else None,
         unit=document.unit,
-        body=about.body,
+        body=target.body,
         text=remark,
         owner=drafters_of(document),
-        raised_on=about.edition.number if about.edition is not None else None,
-        due_fiscal_year=due_year(about.cycle, decision),
+        raised_on=target.edition.number if target.edition is not None else None,
+        due_fiscal_year=due_year(target.cycle, decision),
         state=ObservationState.OPEN,
         raised_at=now,
         proof="",
@@ -241,7 +246,7 @@ def latest(session: Session, document: Document, body: DecisionBody) -> Decision
 def note_outcome(session: Session, document: Document, review: object, *, answered: bool) -> None:
     """Set a plan's state from a national body's result.
 
-    With `answered`, a rejection only returns the plan, because the unit may still respond to it.
+    With `can_answer_rejection`, a rejection only returns the plan, because the unit may still respond to it.
     """
     values = mapping(review)
     outcome = code(DecisionOutcome, values.get("outcome"))

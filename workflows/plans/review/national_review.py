@@ -1,5 +1,9 @@
 """Moves plans through national review: central team, regions, policy committee and Cabinet.
 
+The intake collects submitted plans into a batch, which the stored data calls a "bundle". The returned dictionaries
+become variables of the review process. If the installation serves only one province or cluster, the review happens
+elsewhere and is reported by letter.
+
 `make_bundle`, `national_item` and `count_rest` serve earlier process versions, which handle one batch at a time.
 """
 
@@ -66,6 +70,7 @@ def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     """Open the next batch, and list the unfinished plans with whether each has been screened."""
     cycle.bundle += 1
     by_letter = served_unit_code(session) != NATION
+    # `gathering` is the number of the batch that is collecting plans, or 0 for none.
     cycle.gathering = 0 if by_letter else cycle.bundle
     awaited = [awaited_plan(plan) for plan in documents_of(session, cycle) if plan.review_stage != ReviewStage.FINAL]
     session.flush()
@@ -121,10 +126,10 @@ def log_arrival(
         notify_objection(session, document, text(values, "reason"), now=now)
     is_external = served_unit_code(session) != NATION
     if unchanged and not is_external:
-        about = DecisionTarget(
+        target = DecisionTarget(
             cycle=cycle, body=DecisionBody.CENTRAL_TEAM, subject=DecisionSubject.REVIEW, document=document
         )
-        record(session, about, {"outcome": DecisionOutcome.NOTE}, actor=actor, now=now)
+        record(session, target, {"outcome": DecisionOutcome.NOTE}, actor=actor, now=now)
     session.flush()
     reported_missing = values.get("missing")
     edition = number(values, "edition")
@@ -141,7 +146,7 @@ def log_arrival(
         "unchanged": unchanged or ended,  # earlier process versions screen every plan that is not "unchanged"
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,
-        # who records the letters
+        # The position that records the national bodies' letters.
         "recorders": drafters_of(document) if is_external and not (unchanged or ended) else None,
     }
 
@@ -159,13 +164,13 @@ def record_screening(
     """Record the central team's result on one plan, and return the message for the plan's process."""
     if text(mapping(decision), "outcome") in CONSENTING:
         ensure_intact(session, document, number(mapping(arrival), "edition"))
-    about = DecisionTarget(
+    target = DecisionTarget(
         cycle=cycle,
         body=DecisionBody.CENTRAL_TEAM,
         document=document,
         edition=_optional_edition(session, document, number(mapping(arrival), "edition")),
     )
-    recorded = record(session, about, decision, actor=actor, now=now)
+    recorded = record(session, target, decision, actor=actor, now=now)
     document.review_stage = ReviewStage.AWAITED if recorded.outcome == DecisionOutcome.RETURN else ReviewStage.SCREENED
     session.flush()
     return message_of(recorded, final=False)
@@ -213,10 +218,10 @@ def record_outcomes(
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
     for row in rows(values.get("plans")):
         document = documents[text(row, "plan_key")]
-        about = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
+        target = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
         if row.get("decision") == DecisionOutcome.REJECT and not answers(document):
             document.state = DocumentState.REJECTED
-        recorded = _record_agenda_item(session, about, row, values, actor=actor, now=now)
+        recorded = _record_agenda_item(session, target, row, values, actor=actor, now=now)
         decided.append((document, recorded))
         final = body is DecisionBody.CABINET and recorded.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
@@ -243,7 +248,7 @@ def documents_of(session: Session, cycle: Cycle) -> Sequence[Document]:
 
 def _record_agenda_item(
     session: Session,
-    about: DecisionTarget,
+    target: DecisionTarget,
     row: Mapping[str, object],
     meeting: Mapping[str, object],
     *,
@@ -257,11 +262,11 @@ def _record_agenda_item(
         "observations": row.get("observations"),
         **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "fix_by", "task_id", "words")},
     }
-    recorded = record(session, about, decision, actor=actor, now=now, of_agenda=True)
-    document = about.document
+    recorded = record(session, target, decision, actor=actor, now=now, of_agenda=True)
+    document = target.document
     assert document is not None
     if recorded.outcome in FORWARD:
-        document.review_stage = _STAGE_AFTER_APPROVAL[about.body]
+        document.review_stage = _STAGE_AFTER_APPROVAL[target.body]
     elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
     elif recorded.outcome in {
@@ -270,7 +275,7 @@ def _record_agenda_item(
     }:  # the unit corrects it, objects, or lets it end
         document.review_stage = ReviewStage.AWAITED
     else:
-        document.review_stage = _STAGE_AFTER_POSTPONEMENT[about.body]
+        document.review_stage = _STAGE_AFTER_POSTPONEMENT[target.body]
     return recorded
 
 

@@ -1,4 +1,8 @@
-"""Keeps a unit's task of answering a postponement consistent with the decision and its remarks."""
+"""Keeps a unit's task of answering a postponement consistent with the decision and its remarks.
+
+When a national committee postpones a plan with remarks or a deadline, the province or cluster (the unit) gets a task to
+answer before the next meeting.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Withdraws a body's recorded decision, so that the body can decide on the plan again.
 
-The decision's consequence is withdrawn too. That is either the unit's task or the plan's place on the next body's
-agenda.
+A body is a committee that reviews plans. The decision's consequence is withdrawn too. That is either a task of the
+province or cluster (the unit), or the plan's place on the next body's agenda.
 """
 
 from __future__ import annotations

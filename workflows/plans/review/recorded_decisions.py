@@ -26,7 +26,7 @@ class RecordedDecision:
 
     document: Document | None
     versions: tuple[Decision, ...]
-    is_open: bool  # it can be corrected, because nobody has acted on it
+    is_open: bool  # True while nobody has acted on the decision.
 
     @property
     def current_version(self) -> Decision:

@@ -1,4 +1,8 @@
-"""Stores the answers to remarks from the forms that submit an edition or answer a postponement."""
+"""Stores the answers to remarks from the forms that submit an edition or answer a postponement.
+
+A remark (`Observation`) is a reviewer's comment on a plan. In each form row, "how" says whether the remark is answered
+or carried over to a later plan, and "proof" holds the explanation.
+"""
 
 from __future__ import annotations
 

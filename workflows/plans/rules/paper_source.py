@@ -1,4 +1,7 @@
-"""Finds the paper record that a task or decision comes from, and formats it for the audit trail."""
+"""Finds the paper record that a task or decision comes from, and formats it for the audit trail.
+
+A paper record documents work that was done offline and entered afterwards.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +16,7 @@ from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanS
 
 RECORDED_FROM_PAPER: Final = "recorded_from_paper"
 """The kind of the audit entry that precedes the completion of a task from paper."""
+# The tasks that only a paper letter completes, as process ID and element ID.
 RECORD_LETTER: Final = ("external-review", "record_letter")
 TO_CLUSTER: Final = ("provincial-plan", "record_cluster_letter")
 FROM_MEMBER: Final = ("cluster-plan", "record_member_input")

@@ -1,4 +1,8 @@
-"""The actions of the statutory processes, and what their diagrams must keep so that a plan can be recorded.
+"""The steps that the diagrams of provincial and cluster plans must keep, so that a plan can be recorded.
+
+A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
+that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+explanation that the editor shows in English and Thai.
 
 The steps that the law requires are marked in the diagrams, and a change of law can lift them. Here they only serve as
 the steps after which something else is required.

@@ -12,7 +12,9 @@ from engine import HistoryEntry, UnitOfWork
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, text
 
+# The kind of the audit entry that records a letter's number.
 LETTER_NUMBERED: Final = "letter_numbered"
+# The key under which a completion's details hold the sequence number of that entry.
 NUMBERED_IN: Final = "numbered_in"
 _MAX_ENTRIES: Final = 1_000
 
@@ -29,7 +31,10 @@ def _completions(_session: Session, read: UnitOfWork, instance_id: str, *more_ki
 
 
 def with_numbers(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Merge each letter's latest number into its task's completion, where `NUMBERED_IN` names the merged entry."""
+    """Copy each letter's latest number into the completion entry of its signing task.
+
+    The numbering entries themselves are dropped.
+    """
     numberings = sorted((entry for entry in entries if entry.kind == LETTER_NUMBERED), key=lambda entry: entry.seq)
     by_task = {text(entry.details, "of_task"): entry for entry in numberings}
 

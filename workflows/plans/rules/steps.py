@@ -1,4 +1,8 @@
-"""The stages of a plan's path, and the calendar steps and usual dates of each kind of cycle."""
+"""The stages of a plan's path, and the calendar steps and usual dates of each kind of cycle.
+
+A cycle is one round of planning, in which each province or cluster (unit) writes a plan. Its board is the table of all
+units' progress.
+"""
 
 from __future__ import annotations
 
@@ -89,6 +93,7 @@ def board_stages(kind: str) -> tuple[PlanStage, ...]:
 def stages_of(level: PlanLevel, kind: str, *, feeds_cluster: bool) -> tuple[PlanStage, ...]:
     """Return a plan's stages in a kind of cycle. `feeds_cluster` means that its cluster is in the cycle."""
     if kind == CycleKind.ACTION_PLAN:
+        # An annual action plan shares the last four stages, from the committee to the announcement.
         return (*_REQUEST, *STAGES[level][-4:])
     omitted = set() if kind == CycleKind.REVISION else {"review_decision"}
     if level is PlanLevel.PROVINCE and not feeds_cluster:

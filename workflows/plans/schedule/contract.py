@@ -1,4 +1,9 @@
-"""The actions of the process `planning-cycle`, and what its diagram must keep so that a cycle can be recorded."""
+"""The steps that the diagram of a planning cycle must keep, so that the cycle can be recorded.
+
+A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
+that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+explanation that the editor shows in English and Thai.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Checks who may open and manage a cycle, and which units may take part in it."""
+"""Checks who may open and manage a planning cycle, and which provinces and clusters (units) may take part.
+
+An installation serves the nation or a single unit. In the second case, that unit's planners manage its cycles, and
+other units are external.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Creates, issues and closes planning cycles, and sets and reschedules their due dates."""
+"""Creates, issues and closes planning cycles, and sets and reschedules their due dates.
+
+A cycle is one round in which provinces and clusters (units) write their plans. It is issued by a circular, the official
+letter that announces its criteria and calendar. A `CycleDue` with an empty unit applies to all units.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,9 @@ from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
+# The outcomes that a cycle can offer as the Cabinet's default.
 CABINET_VERBS = (DecisionOutcome.APPROVE_WITH_OBSERVATIONS, DecisionOutcome.APPROVE, DecisionOutcome.NOTE)
+# The bodies whose rejection can end a plan.
 ENDING_BODIES = (DecisionBody.CABINET, DecisionBody.POLICY_COMMITTEE)
 USUAL_NOTICE_DAYS = 3
 _CODES = {CycleKind.NEW_PLAN: "NEW", CycleKind.REVISION: "REV", CycleKind.ACTION_PLAN: "ACT"}
@@ -51,6 +57,7 @@ class NewCycle:
     plan_to: int
     units: Sequence[UnitOfCycle]
     cabinet_verb: DecisionOutcome = DecisionOutcome.APPROVE_WITH_OBSERVATIONS
+    # The notice period for consultation meetings.
     notice_days: int = USUAL_NOTICE_DAYS
     ending_body: DecisionBody = DecisionBody.CABINET
     announced: bool = False
@@ -95,7 +102,7 @@ def get_cycle(session: Session, code: str) -> Cycle:
     """Return a cycle by its code.
 
     Raises:
-        PlanNotFound: There is none, or it only holds a registered plan.
+        PlanNotFound: There is none, or it only holds a plan that was entered after its approval.
     """
     cycle = find_cycle(session, code)
     if cycle is None or cycle.state == CycleState.REGISTERED:
@@ -130,6 +137,7 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
         cabinet_verb=new.cabinet_verb,
         notice_days=new.notice_days,
         ending_body=new.ending_body,
+        # No batch of national review has been formed or opened yet.
         bundle=0,
         gathering=0,
         opened_at=now,
@@ -143,7 +151,7 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
 
 
 def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, joining: int) -> list[CycleUnit]:
-    """Add units to a cycle."""
+    """Add units to a cycle. `joining` is 0 for the original units, and counts up with each later addition."""
     added = [
         CycleUnit(
             cycle_id=cycle.id,
@@ -259,6 +267,8 @@ def reschedule_step(
 ) -> CycleRescheduling:
     """Reschedule a step for all units or for one, and record the change. The date may have passed.
 
+    `order_ref` cites the official order. `withdraws` is the ID of the rescheduling that this one undoes.
+
     Raises:
         ReasonRequired: There is no reason or no order.
         CalendarRefused: The cycle has no such step.
@@ -286,6 +296,7 @@ def reschedule_step(
     )
     session.add(change)
     row.due = change.new_due
+    # A unit's row that `follows` tracks the date for all units.
     row.follows = False
     if not unit:
         followers = (CycleDue.cycle_id == cycle.id, CycleDue.step == step, CycleDue.follows)

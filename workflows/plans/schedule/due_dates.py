@@ -1,4 +1,9 @@
-"""Resolves the due dates in diagrams, using the cycle's calendar or the working-day calendar."""
+"""Resolves the due dates in diagrams, using the cycle's calendar or the working-day calendar.
+
+A diagram gives a task either a period or a step of the planning cycle's calendar. An imposed date, such as a reviewer's
+deadline for resubmission, can override both. The engine calls `spell` to learn how a date is calculated, and `resolve`
+to get the time.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,7 @@ PREPARES: Final = "prepares"
 The task is due on that date at the latest.
 """
 
+# The calendar steps that keep their date when a reviewer returns the plan with a deadline.
 UNAFFECTED_BY_RETURN: Final = frozenset({"cluster_inputs", "announcement"})
 _DAY_BEFORE: Final = str(CalendarPeriod(-1, Unit.WORKING))
 

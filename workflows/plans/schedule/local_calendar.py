@@ -18,6 +18,7 @@ from workflows.processes.calendar_steps import CALENDAR, CalendarStep
 
 _EXTERNAL: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
 _ALWAYS: Final = frozenset({"cluster_inputs", "notification", "announcement"})
+# Without the national steps, these steps directly follow the submission.
 _AFTER: Final = {"notification": "submission", "announcement": "submission"}
 _USUAL_DAYS: Final = {step.code: step.days for step in CALENDAR}
 _FIRST_DAYS: Final = 14
@@ -67,7 +68,8 @@ def proposed_calendar(
 def required_steps(session: Session, cycle: Cycle, dates_by_step: Mapping[str, object]) -> tuple[CalendarStep, ...]:
     """Return the steps that a submitted calendar must date. A unit's own calendar may start late, but has no gaps.
 
-    The scope at the opening of the cycle counts, so that a later change does not invalidate an open task.
+    The unit that the installation served when the cycle opened counts, so that a later change does not invalidate an
+    open task.
     """
     unit = served_at(session, cycle.opened_at)
     if unit == NATION:

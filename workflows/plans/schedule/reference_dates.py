@@ -27,6 +27,7 @@ PLAN_DAY: Final = "plan:"
 class PlanDay(StrEnum):
     """The milestones of a plan that have a date. For several plans, the latest date counts."""
 
+    # The official letter that announced the cycle.
     CIRCULAR = "circular"
     NOTICE = "notice"  # the first day for which a consultative meeting can be called today
     INVITED = "invited"
@@ -35,6 +36,7 @@ class PlanDay(StrEnum):
     COMMITTEE = "committee"
     SUBMITTED = "submitted"
     REGIONAL = "regional"
+    # The national policy committee's resolution.
     NATIONAL = "national"
     CABINET = "cabinet"
 

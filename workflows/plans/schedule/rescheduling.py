@@ -1,4 +1,8 @@
-"""Finds the open tasks that depend on a calendar date, and previews the effect of rescheduling it."""
+"""Finds the open tasks that depend on a calendar date, and previews the effect of rescheduling it.
+
+A planning cycle's calendar has a due date for each step. An official order can reschedule ("reissue") it for all
+provinces and clusters (units), or give one unit its own date.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reads X.509 certificates, and checks that they can seal documents."""
+"""Reads X.509 certificates, and checks that they can seal (digitally sign) documents."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The commands with which two administrators register and withdraw certificates."""
+"""The commands with which two administrators register and withdraw certificates.
+
+A seal is an installation's digital signature on a PDF, and is accepted only if its certificate is registered. One
+administrator requests a change, and the other approves it after seeing its `differences`.
+"""
 
 from __future__ import annotations
 

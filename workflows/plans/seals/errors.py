@@ -1,4 +1,4 @@
-"""The reasons for which a sealed PDF, a key or a certificate is refused."""
+"""The reasons for which a sealed (digitally signed) PDF, a key or a certificate is refused."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Finds out what was appended to a PDF after its seal."""
+"""Finds out what was appended to a PDF after its seal, the office's digital signature."""
 
 from __future__ import annotations
 

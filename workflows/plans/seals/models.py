@@ -1,4 +1,4 @@
-"""The register of certificates whose seals this installation accepts."""
+"""The register of certificates whose seals (digital signatures on PDFs) this installation accepts."""
 
 from __future__ import annotations
 

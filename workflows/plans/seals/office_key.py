@@ -1,4 +1,7 @@
-"""The office key: one PEM file that holds the private key, its certificate and the issuers' certificates."""
+"""The office key, with which the installation seals (digitally signs) PDFs.
+
+It is one PEM file that holds the private key, its certificate and the issuers' certificates.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Reads and changes the register of certificates."""
+"""Reads and changes the register of certificates whose seals this installation accepts.
+
+A seal is a digital signature on a PDF. Each certificate is registered for the province or cluster (the unit) that may
+sign with it.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ from workflows.plans.seals.models import OWN, KeyChange, KeyState, SealCertifica
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The name of the action that needs the approval of a second administrator.
 ACTION: Final = "seal_certificate"
 _NAME_PREFIX: Final = "Saanphaen office seal "
 _MAX_LISTED: Final = 1_000  # ten keys for every province and cluster
@@ -67,7 +72,10 @@ def default_name(unit: str) -> str:
 
 
 def ensure_named_for(certificate: SealCertificate, unit: str) -> None:
-    """Raise `CertificateOfAnotherUnit` if a certificate has the default name of an area that lacks the unit."""
+    """Raise `CertificateOfAnotherUnit` if a certificate's default name shows that it is not for this unit.
+
+    The name may state the unit itself or an area that contains it.
+    """
     if not certificate.subject.startswith(_NAME_PREFIX):
         return
     named_unit = certificate.subject.removeprefix(_NAME_PREFIX).partition(" ")[0]

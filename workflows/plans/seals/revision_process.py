@@ -1,7 +1,8 @@
 """Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH PACKAGES RANGES`.
 
-It reads the PDF from standard input and prints a value of `LaterChanges`. Anybody can append to a sealed file, so this
-runs in its own process and imports nothing of the product.
+The sealed revision is the first LENGTH bytes, which the office's digital signature covers. The script reads the PDF
+from standard input and prints a value of `LaterChanges`. Anybody can append to a sealed file, so this runs in its own
+process and imports no application module.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Seals PDFs with the office key. The cryptographic libraries load only if there is a key."""
+"""Seals (digitally signs) PDFs with the office key. The cryptographic libraries load only if there is a key."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The statement that a seal certifies, and the data that a sealed PDF can carry."""
+"""The statement that a seal (the office's digital signature) certifies, and the data that a PDF can carry."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class SealStatement:
     unit: str  # the code of the sending province or cluster
     title: str
     signer: str
-    capacity: str  # as it is printed
+    capacity: str  # The signer's official position, as it is printed.
     signed_at: dt.datetime
     is_signed: bool = True  # If false, `signer` only issued the file, at `signed_at`.
     edition: int | None = None

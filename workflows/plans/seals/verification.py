@@ -1,4 +1,8 @@
-"""Verifies a sealed PDF against the register of certificates. It changes nothing and opens no connection."""
+"""Verifies a sealed PDF against the register of certificates. It changes nothing and opens no connection.
+
+A seal is an office's digital signature. The sealed revision is the part of the file that it covers, without anything
+that was appended later.
+"""
 
 from __future__ import annotations
 

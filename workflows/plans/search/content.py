@@ -1,4 +1,8 @@
-"""Indexes and finds the chapters, projects and other objects of working copies and sealed editions."""
+"""Indexes and finds the chapters, projects and other objects of working copies and sealed editions.
+
+A working copy is a plan's editable content, and a sealed edition is a read-only version, stored as one content file.
+`Reader.OWN` belongs to the province or cluster that writes the plan, and a partner is an outside office.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Determines which plans, and which version of each, a user searches."""
+"""Determines which plans, and which version of each, a user searches.
+
+A user's position (`capacity`) makes them one kind of `Reader` for each plan. Each kind may read different sealed
+(read-only) editions, depending on how far the plan has progressed.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Finds the occasions when an account's sign-in was set up through something that another person controlled."""
+"""Finds the occasions on which another person could have gained access to an account's sign-in.
+
+They are recorded with a signature, so that an auditor can judge whether the account's owner really signed.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Collects evidence of a signer's authority: who appointed them, and whether they were an administrator."""
+"""Collects evidence of a signer's authority: who appointed them, and whether they were an administrator.
+
+A term is an appointment, or an acting order that lets a substitute do a position's work. An actor's `capacity` names
+the position, and the acting order if there is one.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ class AuthorityEvidence:
     grant_method: GrantOrigin
     asked_by: str = ""
     approved_by: str = ""
+    # When the term was entered in the staff register.
     entered: dt.datetime | None = None
     account_access_events: tuple[AccountAccessEvent, ...] = ()
 

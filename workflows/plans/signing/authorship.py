@@ -19,6 +19,7 @@ from workflows.plans.records import UNIT_PLANS
 from workflows.plans.states import FINAL_STATES, StepState
 from workflows.plans.tracking.progress import PLAN_OF_TASK
 
+# Given a person's ID, returns the SQL condition that they changed an edition's content.
 ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 
 WRITING: Final = ("draft", "consolidate", "consultation", "ranking")

@@ -1,7 +1,9 @@
 """Protects the steps in which a body decides, and records when such a step is skipped.
 
-Only these steps may write the decision variables. They are identified in every diagram version by the variables that
-service tasks read as a body's decision (`DECISION_INPUTS`).
+A body is a committee or signer. Only these steps may write the decision variables, so an administrator's manual repair
+cannot forge a decision. They are identified in every diagram version by the variables that service tasks read as a
+body's decision (`DECISION_INPUTS`). `LeftOut` is the engine's description of a skipped step, and an element's `work` is
+set if it is a service task.
 """
 
 from __future__ import annotations
@@ -43,6 +45,7 @@ _SUBMISSION_MESSAGE: Final = "plan-submitted"
 _OUTCOME_MESSAGE: Final = "review-outcome"
 _THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT, ElementKind.SEND_TASK})
 _ROLES: Final = frozenset(map(str, DecisionBody))
+# How a body's position begins in a candidate group expression.
 _BODIES: Final = tuple(f'"{body}@' for body in DecisionBody)
 
 
@@ -134,6 +137,7 @@ class BodiesDecide:
         _ensure_plan_gets_result(left_out)
         variables = _variables_at_step(left_out)
         groups = {group for task in left_out.tasks for group in task.candidate_groups}
+        # The convener is the position that calls a consultation meeting.
         convener = text(variables, "convener") or text(left_out.instance.variables, "convener")
         _notify_of_skip(session, _record_skip(session, left_out, now), sorted({*groups, convener} - {""}), now)
         if not left_out.tasks:

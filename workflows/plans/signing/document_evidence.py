@@ -1,4 +1,7 @@
-"""Builds the audit details that prove which files were submitted or decided on (see docs/audit.md)."""
+"""Builds the audit details that prove which files were submitted or decided on (see docs/audit.md).
+
+An edition is a version of a plan. Plan-level files belong to no edition, and are stored under the key "kept".
+"""
 
 from __future__ import annotations
 
@@ -23,10 +26,12 @@ from workflows.plans.signing.authority_evidence import authority_evidence_of
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The kinds of audit entry.
 SENT: Final = "edition_sent"
 DECIDED: Final = "edition_decided"
 PLAN_FILES_CHANGED: Final = "kept_files_changed"
 LETTER_STORED: Final = "letter_kept"
+# Keys in an entry's details.
 AUTHORITY: Final = "authority"
 PRINTED: Final = "printed"
 SUPERSEDED_BY: Final = "superseded_by"
@@ -51,6 +56,7 @@ def edition_evidence(session: Session, document: Document, edition: Edition) -> 
 def decision_evidence(session: Session, document: Document, edition: Edition, decision: Decision) -> dict[str, object]:
     """Return the audit details of a decision, including the files on which it was made."""
     details: dict[str, object] = {"body": str(decision.body), "outcome": str(decision.outcome), "decision": decision.id}
+    # The outcome's label in the form.
     details["word"] = decision.word
     if decision.corrects is not None:
         details["corrects"] = decision.corrects

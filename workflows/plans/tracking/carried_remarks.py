@@ -1,4 +1,8 @@
-"""Sets the year in which a remark is due and carries unanswered remarks over, so that none lapses."""
+"""Sets the year in which a remark is due and carries unanswered remarks over, so that none lapses.
+
+A remark (`Observation`) is a comment from a reviewing body (committee), which the planners must answer in an edition of
+their plan. A `Carrying` records that it moved to the next year's plan.
+"""
 
 from __future__ import annotations
 

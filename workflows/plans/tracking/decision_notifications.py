@@ -1,4 +1,9 @@
-"""Notifies units and offices of each decision on a plan, its reason, and their next action."""
+"""Notifies units and offices of each decision on a plan, its reason, and their next action.
+
+A unit is a province or a cluster of provinces, a body is a committee or signer, and NESDC is the national planning
+agency. A notification's `facts` are the stored values from which its text is built: "word" is the outcome's label,
+"named" quotes remarks, "next" is a `NextAction`, and "beside" is a `RelatedPlanAction`.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +59,7 @@ class NextAction(StrEnum):
     WATCH_REMARKS = "watch_remarks"  # follow up the remarks that an announcement left open
     SEND_ADDENDUM = "send_addendum"
     OFFERS_ANSWERED = "offers_answered"
+    # Wait for the next batch of the national review.
     NEXT_BUNDLE = "next_bundle"
     NOTHING = "nothing"
 
@@ -68,7 +74,9 @@ class RelatedPlanAction(StrEnum):
 class MissedCutoff(StrEnum):
     """A collection that closed without the recipients' contribution."""
 
+    # A cluster's collection of its provinces' input.
     INPUTS = "inputs_closed"
+    # The national review's collection of submitted plans.
     INTAKE = "intake_closed"
 
 
@@ -281,22 +289,28 @@ def notify_inputs_closed(session: Session, cluster: Document, missing: Collectio
     _notify_positions(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", by="", now=now)
 
 
-def notify_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
+def notify_intake_closed(session: Session, document: Document, batch_number: int, *, now: dt.datetime) -> None:
     """Notify a plan's drafters that a batch is going to the regions without their plan."""
     facts = {"outcome": MissedCutoff.INTAKE, "next": NextAction.NEXT_BUNDLE}
     _notify_positions(
-        session, document.plan_key, [drafters_of(document)], facts, key=_intake_key(document, bundle), by="", now=now
+        session,
+        document.plan_key,
+        [drafters_of(document)],
+        facts,
+        key=_intake_key(document, batch_number),
+        by="",
+        now=now,
     )
 
 
-def withdraw_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
+def withdraw_intake_closed(session: Session, document: Document, batch_number: int, *, now: dt.datetime) -> None:
     """Withdraw the notifications that an intake was closed, after the closing was undone."""
     people = {holder.person for holder in holders_of_any(session, [drafters_of(document)], now)}
-    withdraw(session, people, f"result:{_intake_key(document, bundle)}", now=now)
+    withdraw(session, people, f"result:{_intake_key(document, batch_number)}", now=now)
 
 
-def _intake_key(document: Document, bundle: int) -> str:
-    return f"intake:{document.id}:{bundle}"
+def _intake_key(document: Document, batch_number: int) -> str:
+    return f"intake:{document.id}:{batch_number}"
 
 
 def _next_action_for_decision(decision: Decision) -> NextAction:
@@ -366,14 +380,16 @@ def _notify_positions(
     with_task: str = "",
     at_once: str = "",
 ) -> None:
-    """Notify each holder of these positions once, except the person `by` who caused the result.
+    """Notify each holder of these positions once, except the actor who caused the result.
 
-    Holders of `with_task` get the result together with their new task. For holders of `at_once`, it is urgent.
+    Holders of `task_position` get the result together with their new task. For holders of `urgent_position`, it is
+    urgent.
     """
     holders = holders_of_any(session, groups, now)
     positions = {holder.person: holder.position for holder in holders}
     task_recipients = {holder.person for holder in holders if holder.position == with_task}
     must_answer = {holder.person for holder in holders if holder.position == at_once}
+    # If a substitute decided, the position's appointed holder learns that it was done on their behalf.
     acted_in = split_capacity(str(facts.get("capacity", "")))[0]
     acted_for = {
         holder.person: {"for_you": True} for holder in holders if holder.position == acted_in and holder.order is None

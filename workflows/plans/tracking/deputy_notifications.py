@@ -1,4 +1,7 @@
-"""Notifies a governor or cluster head of each plan task that was done or recorded in their name."""
+"""Notifies a governor or cluster head of each plan task that was done or recorded in their name.
+
+Either a substitute did the task under an acting order, or a secretary entered a signature from paper.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,7 @@ def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -
         if positions:
             withdraw(session, _holders(session, positions, now), key, now=now)
         return
-    position, order = split_capacity(event.capacity)
+    position, acting_order_id = split_capacity(event.capacity)
     paper = (
         paper_record_of_task(session, event.task_id)
         if positions and event.element_id in {INVITING, *SIGNINGS}
@@ -45,7 +48,7 @@ def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -
         position = positions[0]
         source = {"paper": paper.id}
         people = {holder.person for holder in holders_of_any(session, positions, now)}
-    elif order is not None and position in positions:
+    elif acting_order_id is not None and position in positions:
         source = {"by": event.actor, "capacity": event.capacity}
         people = _holders(session, [position], now)
     else:

@@ -1,4 +1,9 @@
-"""Calculates each plan's status and what it is waiting for, for all pages, boards, lists and forms."""
+"""Calculates each plan's status and what it is waiting for, for all pages, boards, lists and forms.
+
+A plan (`Document`) waits for its own tasks, for a national body (committee), or, in a cluster, for its provinces'
+input. In national review, the intake collects screened plans into a batch, whose number is `Document.bundle`. The
+circular is the official letter that announces the Cabinet's result.
+"""
 
 from __future__ import annotations
 
@@ -162,14 +167,14 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
         PlanStep.due < now,
     )
     step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
-    closing = (
+    intake_due = (
         select(func.min(PlanStep.due)).where(PlanStep.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
     )
-    is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
-    review_due = func.coalesce(case((is_gathered, closing)), _due_of(step))
+    awaits_batch = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
+    review_due = func.coalesce(case((awaits_batch, intake_due)), _due_of(step))
     by_letter = select(PlanStep.id).where(PlanStep.document_id == Document.id, _AWAITS_LETTER).exists()
-    review = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
-    intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
+    review_overdue = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
+    inputs_overdue = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
     if by_own_fault:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _IS_NATIONAL_DECISION)
         objected = select(func.max(PlanStep.done_at)).where(PlanStep.document_id == Document.id, _OBJECTION)
@@ -178,9 +183,11 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
         arrived_in_time = (
             func.coalesce(query.scalar_subquery(), submitted_at) <= review_due for query in (decided, objected)
         )
-        review = and_(review, submitted_at <= review_due, *arrived_in_time)
-        intake = and_(intake, Document.opened_at <= _due_of(INTAKE))
-    return func.coalesce(or_(task.exists(), review, intake), false())  # A wait without a date is not late.
+        review_overdue = and_(review_overdue, submitted_at <= review_due, *arrived_in_time)
+        inputs_overdue = and_(inputs_overdue, Document.opened_at <= _due_of(INTAKE))
+    return func.coalesce(
+        or_(task.exists(), review_overdue, inputs_overdue), false()
+    )  # A wait without a date is not late.
 
 
 def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:

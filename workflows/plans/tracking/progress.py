@@ -1,4 +1,8 @@
-"""Records each plan's progress from the engine's events, as one row per task in the same transaction."""
+"""Records each plan's progress from the engine's events, as one row per task in the same transaction.
+
+This runs for every task, so it uses `Prepared` statements, which are compiled once. Their `put` method writes. A task
+belongs to a plan (`Document`) or to the planning cycle as a whole.
+"""
 
 from __future__ import annotations
 

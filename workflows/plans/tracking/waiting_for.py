@@ -114,7 +114,10 @@ def _candidates_in_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Pe
 
 
 def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, PlanStep]:
-    """Return the task of a national body that each of these plans waits for."""
+    """Return the task of a national body that each of these plans waits for.
+
+    `Document.bundle` is the number of a plan's review batch, and `Cycle.gathering` is set while a batch is collected.
+    """
     step_by_plan: dict[str, PlanStep] = {}
     steps = [
         open_step

@@ -1,4 +1,8 @@
-"""Finds the plan-level files and submission notes that were added after bodies reviewed a plan."""
+"""Finds the plan-level files and submission notes that were added after bodies reviewed a plan.
+
+A body is a committee or official who decides on an edition (version) of the plan. Plan-level files belong to no
+edition. A `Sending` is one submission, and its `answers` is the ID of the decision that had returned the plan.
+"""
 
 from __future__ import annotations
 
@@ -37,16 +41,19 @@ class SubmissionNote:
 
 
 def later_files(
-    plan_files: Sequence[PlanFile], valid_decisions: Sequence[DecisionView], versions: Sequence[Decision], reader: str
+    plan_files: Sequence[PlanFile],
+    valid_decisions: Sequence[DecisionView],
+    all_decisions: Sequence[Decision],
+    reading_body: str,
 ) -> tuple[LaterFile, ...]:
     """Return the current files that were uploaded after a body's latest decision.
 
     The time of the original decision counts, even if the decision was corrected later.
 
-    A file is omitted if the body `reader` already had it when it last decided.
+    A file is omitted if `reading_body` already had it when it last decided.
     """
     files_by_id = {file.id: file for file in plan_files}
-    decisions_by_id = {row.id: row for row in versions}
+    decisions_by_id = {row.id: row for row in all_decisions}
     superseded = {file.supersedes for file in plan_files}
     reviewed_at_by_body = {
         decision.body: _original_decision_time(decisions_by_id[decision.id], decisions_by_id)
@@ -64,7 +71,9 @@ def later_files(
                 seen = files_by_id.get(seen.supersedes or 0)
             if seen is None or seen.sha256 != file.sha256:
                 bodies_by_version[upload_of(seen) if seen is not None else None].append(body)
-        if reader in reviewed_at_by_body and not any(reader in body_codes for body_codes in bodies_by_version.values()):
+        if reading_body in reviewed_at_by_body and not any(
+            reading_body in body_codes for body_codes in bodies_by_version.values()
+        ):
             continue
         unseen_files += [
             LaterFile(file.role, upload_of(file), tuple(body_codes), seen_version)
@@ -113,7 +122,7 @@ def _has_reviewed_edition(decision: DecisionView) -> bool:
     return decision.edition is not None and decision.outcome != DecisionOutcome.SKIPPED
 
 
-def _original_decision_time(decision: Decision, versions: dict[int, Decision]) -> dt.datetime:
-    while decision.corrects is not None and decision.corrects in versions:
-        decision = versions[decision.corrects]
+def _original_decision_time(decision: Decision, decisions_by_id: dict[int, Decision]) -> dt.datetime:
+    while decision.corrects is not None and decision.corrects in decisions_by_id:
+        decision = decisions_by_id[decision.corrects]
     return decision.at

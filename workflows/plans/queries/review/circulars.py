@@ -1,4 +1,7 @@
-"""Reads from the audit log the circulars that notified a plan of the Cabinet's resolutions."""
+"""Reads from the audit log the circulars that notified a plan of the Cabinet's resolutions.
+
+A circular is an official letter to all provinces. It reaches a plan's process instance as a message.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ class Circular:
     number: str
     outcome: str  # the outcome that the circular reported
     actor: str = ""  # who recorded the circular; filled in only on request
+    # The position in which the actor acted.
     capacity: str = ""
 
 
@@ -46,6 +50,7 @@ def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
     A resolution that holds a plan back has no circular, except in earlier versions of the review process.
     """
     next_circular = next((circular for circular in circulars if circular.at >= decision.at), None)
+    # A decision `stands` unless it was corrected or withdrawn.
     if next_circular is None or decision.body != DecisionBody.CABINET or not decision.stands:
         return ""
     # A correction may have swapped one favourable outcome for another.

@@ -43,7 +43,9 @@ class CustomStepResult:
     word: str  # the outcome's label on the step's form
     comment: str
     edition: int | None
+    # The hash of that edition.
     hash: str
+    # Whether the step sent the plan back to its planners.
     is_return: bool
     answered_at: dt.datetime | None  # for a return, the time of the next submission
 

@@ -1,6 +1,8 @@
 """Builds the dossiers of the plans on which a body decides.
 
-The same few queries serve one plan or many.
+A body is a committee or official, and a dossier is the briefing that it reads about one edition (version) of a plan:
+the files, earlier decisions, changes and public consultation. A custom step is a check that an administrator added to
+the process. The same few queries serve one plan or many.
 """
 
 from __future__ import annotations
@@ -73,9 +75,11 @@ class NamedFile:
 class EditionFileChanges:
     """The names of the files that differ between an edition and one that was reviewed earlier."""
 
+    # The body and the edition of the earlier review.
     body: str
     edition: int
     added: tuple[str, ...]
+    # Files with the same name but different content.
     exchanged: tuple[str, ...]
     removed: tuple[str, ...]
     replaced: tuple[tuple[str, str], ...] = ()  # the old name and the new one
@@ -97,7 +101,7 @@ class _EditionReview(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ConsultationResult:
-    """The result of one consultation round. `answers` counts the round's opinions by disposition."""
+    """The result of one consultation round. `answers` counts the round's opinions by kind of answer."""
 
     round: int
     held_on: dt.date | None
@@ -107,6 +111,7 @@ class ConsultationResult:
     notice: MeetingNotice | None
     left_out: RoundSkips
     opened_at: dt.datetime
+    # Set if the round was recorded from paper.
     paper_id: int | None = None
 
 
@@ -121,7 +126,7 @@ class Dossier:
     edition: int
     files: tuple[NamedFile, ...]
     decisions: tuple[DecisionView, ...]  # neither corrected nor withdrawn, oldest first
-    checks: tuple[CustomStepResult, ...]  # results of custom steps, oldest first
+    checks: tuple[CustomStepResult, ...]  # Oldest first.
     changes: EditionFileChanges | None  # None if all earlier decisions were on this edition
     later: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
     edition_notes: tuple[SubmissionNote, ...]  # notes on this edition and on others since the body last decided
@@ -196,14 +201,14 @@ def dossiers_of(
     checks: Mapping[str, Sequence[CustomStepResult]],
     capacity: str | None = None,
 ) -> list[Dossier]:
-    """Return a body's dossiers for the editions, with only the files that `capacity` may read.
+    """Return a body's dossiers, with only the files that a user in the position `capacity` may read.
 
-    `editions` maps plan keys to edition numbers.
+    `editions` maps plan keys to edition numbers, and `checks` maps them to the results of custom steps.
     """
     documents = sorted(find_documents(session, editions).values(), key=lambda document: document.id)
     ids = [document.id for document in documents]
     files = _files_by_plan(session, ids)
-    versions = _decisions_by_plan(session, ids)
+    decisions_by_plan = _decisions_by_plan(session, ids)
     consultations = _consultation_results(session, ids)
     sendings = SENDINGS.of_each(session, ids)
     skipped_consultations = find_skipped_consultations(
@@ -211,11 +216,15 @@ def dossiers_of(
     )
     without_rounds = [document for document in documents if not consultations[document.id]]
     unconsulted = why_unconsulted(session, without_rounds) if without_rounds else {}
-    skips = _skips_by_plan(session, documents, versions)
-    from_invitation = [
-        document for document in documents if _compares_with_consulted_edition(document, body, versions[document.id])
+    skips = _skips_by_plan(session, documents, decisions_by_plan)
+    compared_with_consultation = [
+        document
+        for document in documents
+        if _compares_with_consulted_edition(document, body, decisions_by_plan[document.id])
     ]
-    invitation_reviews = _invitation_reviews(session, from_invitation, body) if from_invitation else {}
+    invitation_reviews = (
+        _invitation_reviews(session, compared_with_consultation, body) if compared_with_consultation else {}
+    )
     decided_files = [file for document in documents for file in files[document.id][editions[document.plan_key]]]
     find_substitutes = cache(partial(find_substituted_roles, session, decided_files))
     minutes = generated_minutes(session, *ids)
@@ -241,7 +250,7 @@ def dossiers_of(
                 for edition_number, edition_files in files_by_edition.items()
             },
         )
-        decisions = _valid_decision_views(versions[document.id], skips.get(document.id, ()))
+        decisions = _valid_decision_views(decisions_by_plan[document.id], skips.get(document.id, ()))
         step_results = tuple(checks.get(document.plan_key, ()))
         step_reviews = [
             _EditionReview(result.at, "", result.edition, by_invitation=False, step=result.name)
@@ -264,7 +273,7 @@ def dossiers_of(
                 changes=_compare_with_reviewed_edition(
                     readable_files, number, decisions, [*invitation_reviews.get(document.id, ()), *step_reviews], body
                 ),
-                later=later_files(readable_files[None], decisions, versions[document.id], body),
+                later=later_files(readable_files[None], decisions, decisions_by_plan[document.id], body),
                 edition_notes=submission_notes_since(
                     list(filter(_has_note, sendings[document.id])), decisions, number, body
                 ),
@@ -333,9 +342,10 @@ def _decisions_by_plan(session: Session, ids: Sequence[int]) -> dict[int | None,
 
 
 def _valid_decision_views(
-    decisions: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()
+    decisions: Sequence[Decision], skips: tuple[LeftOutView, ...] = ()
 ) -> tuple[DecisionView, ...]:
-    return tuple(decision for decision in decision_views(decisions, left_out) if decision.stands)
+    """Return the views of the decisions that were neither corrected nor withdrawn."""
+    return tuple(decision for decision in decision_views(decisions, skips) if decision.stands)
 
 
 def _skips_by_plan(
@@ -360,7 +370,7 @@ def _consultation_results(session: Session, ids: Sequence[int]) -> dict[int, lis
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
     notices = notices_of(session, ids)
     results: dict[int, list[ConsultationResult]] = defaultdict(list)
-    left_out = skips_of_rounds(session, [record.consultation for record in records])
+    skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
     for record in records:
         row = record.consultation
         result = ConsultationResult(
@@ -370,7 +380,7 @@ def _consultation_results(session: Session, ids: Sequence[int]) -> dict[int, lis
             attended=record.came,
             answers={count.disposition: count.opinions for count in counts.get(row.id, ())},
             notice=notices.get(row.id),
-            left_out=left_out[row.id],
+            left_out=skips_by_round[row.id],
             opened_at=row.opened_at,
             paper_id=row.paper_id,
         )
@@ -395,9 +405,9 @@ def _invitation_reviews(session: Session, documents: Sequence[Document], body: s
     """
     reviews: dict[int, list[_EditionReview]] = defaultdict(list)
     for plan_id, records in ROUNDS.of_each(session, [document.id for document in documents]).items():
-        left_out = skips_of_rounds(session, [record.consultation for record in records])
+        skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
         for round_, invited_at, *_figures in records:
-            is_signed = all(skip.element_id != INVITING for skip in left_out[round_.id].steps)
+            is_signed = all(skip.element_id != INVITING for skip in skips_by_round[round_.id].steps)
             if is_signed and invited_at is not None and round_.edition_number is not None:
                 reviews[plan_id].append(_EditionReview(invited_at, body, round_.edition_number, by_invitation=True))
     return reviews

@@ -1,4 +1,8 @@
-"""Reads the decisions of reviewing bodies by meeting, by cycle and by task."""
+"""Reads the decisions of reviewing bodies by meeting, by cycle and by task.
+
+A body is a national committee that reviews plans. A cycle is one round of planning, whose criteria are also decided by
+these bodies.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds the plans of a cycle that have open remarks, and the status of the remarks of decisions."""
+"""Finds the plans of a cycle that have open remarks, and the status of the remarks of decisions.
+
+A remark (`Observation`) is a reviewer's comment that the planners must answer. A `Carrying` records that it was carried
+over to a later plan.
+"""
 
 from __future__ import annotations
 
