@@ -36,12 +36,11 @@ def subjects_of(process: Process, deciding: Collection[str], forwarding: Collect
     )
     branch_points = {flow.source for flow in process.flows.values() if flow.target in decision_steps}
     names |= _variable_names(flow.condition for flow in process.flows.values() if flow.source in branch_points)
-    while (
-        new_names := _variable_names(
-            expression for element in process.elements.values() for expression in _sources(element, names)
-        )
-        - names
-    ):
+    while True:
+        sources = (expression for element in process.elements.values() for expression in _sources(element, names))
+        new_names = _variable_names(sources) - names
+        if not new_names:
+            break
         names |= new_names
     return frozenset(names)
 

@@ -390,9 +390,9 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
                 projects=row.projects,
                 summary=row.summary,
                 comment=row.comment,
-                after_closing=closed_at is not None
-                and row.state != InputState.RECEIVED
-                and row.received_at >= closed_at,
+                after_closing=(
+                    closed_at is not None and row.state != InputState.RECEIVED and row.received_at >= closed_at
+                ),
                 joined_after_closing=joined_after_closing,
                 to=document.plan_key,
                 id=row.id,

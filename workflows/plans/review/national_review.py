@@ -269,10 +269,8 @@ def _record_agenda_item(
         document.review_stage = _STAGE_AFTER_APPROVAL[target.body]
     elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
-    elif recorded.outcome in {
-        DecisionOutcome.RETURN,
-        DecisionOutcome.REJECT,
-    }:  # the unit corrects it, objects, or lets it end
+    elif recorded.outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT}:
+        # The unit will correct the plan, object, or let it end.
         document.review_stage = ReviewStage.AWAITED
     else:
         document.review_stage = _STAGE_AFTER_POSTPONEMENT[target.body]

@@ -328,9 +328,8 @@ def _position_with_next_task(document: Document, next_action: NextAction) -> str
     """Return the position that gets a task from a result. The task's notification is its only message."""
     if next_action in {NextAction.SIGN, NextAction.SIGN_UNCHANGED}:
         return group(signer_of(document), document.unit)
-    revises_now = (
-        next_action is NextAction.REVISE and document.level == PlanLevel.PROVINCE
-    )  # a cluster waits for its members first
+    # A cluster waits for its members before it revises.
+    revises_now = next_action is NextAction.REVISE and document.level == PlanLevel.PROVINCE
     return (
         drafters_of(document) if revises_now or next_action in {NextAction.CORRECT, NextAction.ANSWER_REJECTION} else ""
     )

@@ -133,9 +133,8 @@ def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Do
     }
     for document in documents:
         if document.review_stage == ReviewStage.REGIONAL and document.bundle in step_by_batch:
-            step_by_plan.setdefault(
-                document.plan_key, step_by_batch[document.bundle]
-            )  # another region has still to meet
+            # The batch waits for another region's meeting.
+            step_by_plan.setdefault(document.plan_key, step_by_batch[document.bundle])
         waits = document.review_stage == ReviewStage.AWAITED or (not document.bundle and cycle.gathering)
         if waits and steps:  # The plan is in the batch being collected, or will be in the next one.
             step_by_plan.setdefault(document.plan_key, steps[-1])

@@ -102,11 +102,9 @@ def submission_notes_since(
         is_new = last_decision is not None and (
             submission.at > last_decision.at or (submission.answers or 0) >= last_decision.id
         )
-        if (is_new or submission.edition_number == edition) and (
-            submission.edition_number,
-            submission.reason,
-        ) not in shown_texts:
-            shown_texts.add((submission.edition_number, submission.reason))
+        note_key = (submission.edition_number, submission.reason)
+        if (is_new or submission.edition_number == edition) and note_key not in shown_texts:
+            shown_texts.add(note_key)
             notes.append(
                 SubmissionNote(
                     submission.edition_number,

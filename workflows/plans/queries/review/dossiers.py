@@ -439,7 +439,8 @@ def _compare_with_reviewed_edition(
         (review for review in (*reviews, *decision_reviews) if review.edition != number), key=lambda review: review.at
     )
     seen = [review for review in other_reviews if review.skipped is None]
-    baseline = next(reversed([review for review in seen if review.body == body] or seen or other_reviews), None)
+    seen_by_body = [review for review in seen if review.body == body]
+    baseline = next(reversed(seen_by_body or seen or other_reviews), None)
     if baseline is None:
         return None
     old_hashes = {(file.role, file.name): file.sha256 for file in files[baseline.edition]}
