@@ -1,4 +1,8 @@
-"""The pages on which administrators add and rename roles, and see where each is used."""
+"""The pages on which administrators add and rename roles, and see where each is used.
+
+A role is a function such as governor. A position is a role at one unit (for example a province), written as
+`role@unit`. An added role is one that an administrator created.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +69,7 @@ class RoleUsage:
 class RoleFields(Form):
     """The names of a role."""
 
+    # The prefix of the HTML inputs' names, the same as in task forms.
     name_prefix = "v:"
 
     name_th = Text(_l("Name in Thai"), limit=MAX_ROLE_NAME)
@@ -95,7 +100,8 @@ class NewRoleForm(RoleFields):
 class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
     """Renames a role."""
 
-    merges = False  # The names and titles are translations of each other.
+    # Concurrent edits are not merged, because the names and titles are translations of each other.
+    merges = False
 
     title_th = Text(
         _l("Holder's title in Thai"),
@@ -125,7 +131,7 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
         return _current_role_names(uow, self.code)
 
     def names(self) -> dict[str, str]:
-        """Return the names and titles for the command."""
+        """Return the names and titles with normalised whitespace and without the placeholder for a unit's name."""
         return {key: " ".join(getattr(self, key).replace(UNIT, "").split()) for key in _NAMES}
 
 
@@ -272,6 +278,7 @@ def _parts_using_role(process: Process, code: str) -> Iterator[str]:
 
 
 def _escalation_policy_uses(read: Reading, code: str) -> Iterator[RoleUsage]:
+    """Yield the escalation policies that apply to a role, or whose levels notify it (`tells`) or act on it."""
     policies = read_escalation_policies(read.session)
     role_policy_names = {name for use, name in policies.uses.items() if use.role == code}
     for policy in policies.policies_by_name.values():

@@ -1,4 +1,10 @@
-"""Finds tasks, cases and processes for the global search. The engine has its own index of tasks and subjects."""
+"""Finds tasks, cases and processes for the global search. The engine has its own index of tasks and subjects.
+
+Each source pairs a function that finds and ranks records with one that describes them. A subject is the plan or case
+that an instance is about, identified by its business key. `search.shared` computes a result once for all sources, and
+`opens` returns whether the user may open a route. A result's `tone` is the style of its status: "brand" for open work
+and "late" for a problem.
+"""
 
 from __future__ import annotations
 
@@ -56,6 +62,7 @@ def _definitions(search: SearchRequest) -> Sequence[ProcessDefinition]:
 
 
 def _steps_in_english(search: SearchRequest, definition: ProcessDefinition) -> dict[str, str]:
+    """Return the lower-case English name of each user task, keyed by `<process ID>/<element ID>`."""
     key = (definition.key, definition.bundle_hash)
     steps = _english_steps.get(key)
     if steps is None:
@@ -66,17 +73,19 @@ def _steps_in_english(search: SearchRequest, definition: ProcessDefinition) -> d
     return steps
 
 
-def _with_english_steps(search: SearchRequest, named: Named) -> Named:
+def _with_english_steps(search: SearchRequest, search_word: Named) -> Named:
     """Add to a search word the steps whose English names contain it."""
-    if not named.word.isascii() or not named.word[0].isalpha():
-        return named
+    if not search_word.word.isascii() or not search_word.word[0].isalpha():
+        return search_word
     names = (_steps_in_english(search, definition) for definition in search.shared(_definitions))
     return replace(
-        named, steps=frozenset(step for steps in names for step, name in steps.items() if named.word in name)
+        search_word,
+        steps=frozenset(step for steps in names for step, name in steps.items() if search_word.word in name),
     )
 
 
 def _search_text(search: SearchRequest) -> str:
+    """Return the text to search for. A case number is replaced with that case's subject."""
     return subject_cited(search.read, search.terms.text) or search.terms.text
 
 
@@ -177,14 +186,14 @@ def _step_names(search: SearchRequest, definition: ProcessDefinition) -> list[st
 
 def _find_processes(search: SearchRequest) -> Iterator[tuple[Rank, ProcessDefinition]]:
     """Find processes by name and, for users who may read diagrams, by steps, most matches first."""
-    reads_all = opens("processes.version")
+    may_read_diagrams = opens("processes.version")
     terms = _name_terms(search)
     by_steps = []
     for definition in search.shared(_definitions):
         names = (*in_both_languages(definition.name or ""), translated(definition.name), definition.key)
-        if terms.match(*names) and (reads_all or startable(search.read, definition)):
+        if terms.match(*names) and (may_read_diagrams or startable(search.read, definition)):
             yield terms.rank(*names), definition
-        elif reads_all and (count := sum(map(terms.are_in, _step_names(search, definition)))):
+        elif may_read_diagrams and (count := sum(map(terms.are_in, _step_names(search, definition)))):
             by_steps.append((count, definition))
     for _count, definition in sorted(by_steps, key=lambda match: -match[0]):
         yield Rank.TEXT, definition

@@ -1,4 +1,7 @@
-"""The pages on which a user starts a custom process for a unit, with a subject that its tasks show."""
+"""The pages on which a user starts a case: an instance of a custom process, with a subject that its tasks show.
+
+Each case belongs to an area, such as a province. Endpoint and template names call a case a "matter".
+"""
 
 from __future__ import annotations
 
@@ -77,6 +80,7 @@ def start() -> Response | tuple[str, int]:
         if bound.errors:
             return _render_start_form(selected, area, bound), 422
     case = NewCase(selected.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
+    # `once` is the form's random token, so a repeated submission starts only one case.
     idempotency_key = submission_key(current_user.person_id, request.form.get("once"), case)
 
     def start_and_claim(uow: UnitOfWork) -> str:

@@ -1,4 +1,4 @@
-"""The pages about processes that the search offers."""
+"""The pages about processes that the search offers, each with its endpoint and any extra search keywords."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Describes the history of an instance: who did what, for whom and why.
 
-Technical details are kept apart, so that the page can collapse them.
+Each row comes from one audit entry. An entry's capacity is the position in which its actor was working. Technical
+details are kept apart, so that the page can collapse them.
 """
 
 from __future__ import annotations
@@ -57,6 +58,7 @@ _ENTRY_CHARACTERS: Final = 6_000
 class HistoryRow:
     """An audit entry, described for display."""
 
+    # The entry's sequence number within its instance.
     seq: int
     at: dt.datetime
     text: str
@@ -64,6 +66,7 @@ class HistoryRow:
     outcome: str
     comment: str
     more: DescribedData
+    # The entry's hash in the tamper-evident audit log.
     hash: str
     alike: str  # The title shared with rows that repeat this one for other offices.
 
@@ -104,9 +107,9 @@ def describe_history(
     page_entries, pagination = cursor_page("after", entries, limit, lambda entry: entry.seq)
     page_entries = [replace(entry, details=masked_variables(process_id, entry.details)) for entry in page_entries]
     tasks = read.tasks.named({str(entry.details["task"]) for entry in page_entries if "task" in entry.details})
-    holders = {task.id: task.candidate_groups for task in tasks.values()}
+    candidate_groups_by_task = {task.id: task.candidate_groups for task in tasks.values()}
     offered = [group for entry in page_entries for group in _strings_in(entry.details.get("groups"))]
-    groups = {*offered, *(group for task_groups in holders.values() for group in task_groups)}
+    groups = {*offered, *(group for task_groups in candidate_groups_by_task.values() for group in task_groups)}
     mentioned_people = [
         entry.details.get(name) for entry in page_entries for name in ("asked_by", "assignee", "previous")
     ]
@@ -119,13 +122,14 @@ def describe_history(
         former_names=former_names,
         people={person: person_record.name for person, person_record in former_names.people.items()},
         offices=directory().group_titles(read.session, groups) if groups else {},
-        holders=holders,
+        holders=candidate_groups_by_task,
         capacities={capacity: directory().capacity_title(read.session, capacity) for capacity in capacities},
         known_values=known_values,
         skipped=label_skipped_entries(read, page_entries),
         describe_skip=partial(skipped_outcome, read),
     )
     rows = [_describe_entry(entry, lookups) for entry in page_entries]
+    # For a decision that was made on paper and entered later, the record's origin replaces the actor's name.
     sources = (
         staff_provenance(read, paper_id) for paper_id in paper_record_ids_for_entries(read.session, page_entries)
     )
@@ -138,7 +142,7 @@ def describe_history(
 
 
 def _add_confirmation_warning(read: Reading, row: HistoryRow, entry: HistoryEntry) -> HistoryRow:
-    """Add any confirmation warning to the row of a registration or of a project change decided on paper."""
+    """Add any warning about how a second person confirmed a registration or a project change decided on paper."""
     paper = mapping(mapping(entry.details.get("variables")).get("paper"))
     request_id = (entry.details if "confirmed_by" in entry.details else paper).get("request")
     if not isinstance(request_id, int) or not 0 < request_id <= _LARGEST_ID:

@@ -30,6 +30,7 @@ def choose(instance_id: str) -> Response:
     ad_hoc, element, seen_entry = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
     key = submission_key(instance_id, ad_hoc, element, seen_entry)
     back_url = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
+    # Return to the instance's page if the user may open it and did not come from the inbox.
     if opens("processes.instance") and not request.form.get("inbox"):
         back_url = url_for("processes.instance", instance_id=instance_id)
 
@@ -43,6 +44,7 @@ def choose(instance_id: str) -> Response:
     try:
         transact_with_what_follows(apply_choice, further=own_cancelled_tasks, question=question)
     except (InstanceNotActive, InvalidArgument, StateConflict):
+        # The category "late" displays the message as an error.
         flash(_("Nothing was started: this work can no longer be chosen."), "late")
     else:
         started_message = _("Started. Your choice is recorded in the history.")

@@ -68,6 +68,7 @@ class InstancePage:
     """Everything that the page of an instance shows."""
 
     instance: Instance
+    # The plan or case that the instance is about.
     subject: TaskSubject | None
     process_name: str
     started_by: str
@@ -75,10 +76,14 @@ class InstancePage:
     children: Sequence[tuple[InstanceRow, str]]  # Each child instance with the name of its process.
     steps: Sequence[Step]
     step_names: Mapping[str, str]
+    # The markers for the instance's current positions in the diagram.
     tokens: Sequence[Mapping[str, object]]
     stages: Sequence[LabelledStage]
+    # The IDs of the completed elements.
     done: Sequence[str]
+    # A label for each skipped step, by ID.
     skipped: Mapping[str, str]
+    # The IDs of the current steps.
     here: frozenset[str]
     data: DescribedData
     # Each task with its assignees, the working days to or since its due date, and when it arrived.
@@ -106,6 +111,7 @@ class InstancePage:
 class InstanceAction:
     """An administrator's action on an instance, with its success message."""
 
+    # Called with the unit of work, the instance's ID and the reason.
     do: Callable[[UnitOfWork, str, str], object]
     kind: str  # The kind of audit entry that the action writes.
     success_message: LazyString
@@ -178,6 +184,7 @@ def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Respo
                     lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
                 )
         except InstanceNotActive:
+            # A form that was submitted twice is not an error.
             details = {"reason": reason} if action.needs_reason else {}
             if not was_done(instance_id, action.kind, **details):
                 raise

@@ -1,4 +1,8 @@
-"""Texts for migrations: why a plan cannot be migrated, and what happens to its steps and deadlines."""
+"""Texts for migrations: why a plan cannot be migrated, and what happens to its steps and deadlines.
+
+A migration moves a running instance (a plan or case) to another version of its process. A step's outlook says whether
+the instance will still do that step afterwards.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +109,7 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
     """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
     lines = {outlook: StepLine(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
     for change in verdict.changes:
+        # The step is inside a called process, so the name of the calling step comes first.
         if change.calls:
             name = f"{new[change.calls[0]]}: {translated(change.name)}"
         else:

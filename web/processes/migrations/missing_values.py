@@ -1,4 +1,8 @@
-"""Finds values that a new version needs, but that an instance lacks and no later step supplies."""
+"""Finds values that a new version needs, but that an instance lacks and no later step supplies.
+
+The preview of a migration to that version shows them as warnings. A promise records what the preview showed, so that
+the engine can refuse a migration whose result has changed since.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +37,7 @@ class MissingValueCheck:
         self._labels[OFFICE] = _("Office that owns the case")
         self._names = element_names(self._process)
         flows = self._process.flows
+        # Pairs of a step ID and the name of a variable that the step reads.
         self._needs = [
             (flows[element_id].source if element_id in flows else element_id, name)
             for element_id, _line, place, text in expressions_read(self._process, files)
@@ -79,6 +84,7 @@ def _load_version(read: Reading, definition_id: int) -> tuple[Process, dict[str,
 def _reachable_steps(process: Process, places: Iterable[str]) -> set[str]:
     """Return the steps that an instance can still reach from `places`, including those places."""
     reachable = set[str]()
+    # The flag is False for an enclosing sub-process that is only being left, whose contents do not run again.
     pending = [(place, True) for place in places]
     entered = set[str]()
     while pending:

@@ -55,14 +55,14 @@ def held_back(draft_id: int) -> str:
 def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:
     """Check the next plans. The URL holds the position and totals of the previous batch."""
     migrations = read.drafts.migrations(draft.id)
-    lists = [(migration, state) for migration in migrations for state in _RUNNING_STATES]
-    list_index = max(0, request.args.get("list", 0, type=int))
+    queries = [(migration, state) for migration in migrations for state in _RUNNING_STATES]
+    query_index = max(0, request.args.get("list", 0, type=int))
     last_id = request.args.get("after")
-    tried, count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
+    checked_count, blocked_count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
     affected_plans: list[AffectedPlan] = []
     remaining = PLANS_PER_REQUEST
-    while list_index < len(lists) and remaining:
-        migration, state = lists[list_index]
+    while query_index < len(queries) and remaining:
+        migration, state = queries[query_index]
         instances = read.instances.find(process_id=migration.process.id, state=state, limit=remaining, after=last_id)
         verdicts = [(instance, migration.try_out(instance)) for instance in instances]
         names = element_names(migration.process)
@@ -75,34 +75,42 @@ def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:
             ],
             names,
         )
-        tried += len(instances)
+        checked_count += len(instances)
         is_full = len(instances) == remaining
         if is_full:
             last_id = instances[-1].id
         else:
-            list_index += 1
+            query_index += 1
             last_id = None
         remaining -= len(instances)
-    count += sum(bool(plan.reasons) for plan in affected_plans)
-    next_arguments: dict[str, Any] = {"list": list_index, "after": last_id, "tried": tried, "found": count}
+    blocked_count += sum(bool(plan.reasons) for plan in affected_plans)
+    next_arguments: dict[str, Any] = {
+        "list": query_index,
+        "after": last_id,
+        "tried": checked_count,
+        "found": blocked_count,
+    }
     return PreviewBatch(
         total=max(
-            tried, sum(sum(count_running_instances(read, migration.process.id).values()) for migration in migrations)
+            checked_count,
+            sum(sum(count_running_instances(read, migration.process.id).values()) for migration in migrations),
         ),
-        tried=tried,
-        count=count,
+        tried=checked_count,
+        count=blocked_count,
         plans=affected_plans,
-        next=url_for("processes.held_back", draft_id=draft.id, **next_arguments) if list_index < len(lists) else "",
+        next=url_for("processes.held_back", draft_id=draft.id, **next_arguments) if query_index < len(queries) else "",
     )
 
 
 def _describe_affected_plans(
-    read: Reading, verdicts: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]
+    read: Reading, verdicts: Sequence[tuple[Instance, MigrationVerdict]], new_names: dict[str, str]
 ) -> list[AffectedPlan]:
     rows = build_instance_rows(read, [instance for instance, _verdict in verdicts])
     plans = []
     for row, (instance, verdict) in zip(rows, verdicts, strict=True):
-        old = element_names(read.deployments.process(instance.definition_id))
-        reasons = list(dict.fromkeys(describe_obstacle(obstacle, old, new) for obstacle in verdict.obstacles))
-        plans.append(AffectedPlan(row, reasons, step_lines(verdict, old, new)))
+        old_names = element_names(read.deployments.process(instance.definition_id))
+        reasons = list(
+            dict.fromkeys(describe_obstacle(obstacle, old_names, new_names) for obstacle in verdict.obstacles)
+        )
+        plans.append(AffectedPlan(row, reasons, step_lines(verdict, old_names, new_names)))
     return plans

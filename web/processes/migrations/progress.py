@@ -1,4 +1,7 @@
-"""The page of a migration batch: its progress, the result for each plan, and undoing the batch."""
+"""The page of a migration batch: its progress, the result for each plan, and undoing the batch.
+
+A batch moves several running instances (plans or cases) from one process version to another in the background.
+"""
 
 from __future__ import annotations
 
@@ -113,6 +116,7 @@ def move_back(definition_id: int) -> Response:
         transact(lambda uow: uow.migration_batches.undo(batch))
         flash(_("All cases that have not moved on since go back to the previous version."), "done")
     except (NotFound, StateConflict):
+        # The category "due" displays the message as a warning.
         flash(_("There is nothing to undo. Nothing was changed."), "due")
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 

@@ -1,6 +1,9 @@
 """The pages that migrate running plans to another version.
 
-The administrator maps steps, chooses how to handle deadlines, sees a preview for each plan and then confirms.
+The administrator maps steps, chooses how to handle deadlines, sees a preview for each plan and then confirms. A running
+plan is a process instance, whereas a `MigrationPlan` holds those choices. A verdict is the engine's dry-run result for
+one instance. A promise records what the preview showed, so that the engine can refuse a migration whose result has
+changed since.
 """
 
 from __future__ import annotations
@@ -127,12 +130,12 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
     """Queue any number of chosen plans for migration. A worker migrates them one by one."""
     chosen_ids = request.form.getlist("run")
     shown_ids = request.form.getlist("shown")
-    includes_rest = bool(request.form.get("rest"))
+    includes_unlisted = bool(request.form.get("rest"))
     justification = request.form.get("reason", "").strip()
     with reading() as read:
         source = read.deployments.get(definition_id)
         target = _target_version(read, source, request.form)
-        problem = _validate_form(target, justification, has_selection=includes_rest or bool(chosen_ids))
+        problem = _validate_form(target, justification, has_selection=includes_unlisted or bool(chosen_ids))
         if target is None or problem:
             page = _build_page(read, source, request.form)
             choices = _submitted_choices(request.form)
@@ -146,12 +149,12 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
         current_user.person_id,
         plan.id,
         sorted(chosen_ids),
-        includes_rest,
+        includes_unlisted,
         justification,
         request.form.get("seen", ""),
     )
     batch_options: dict[str, Any] = (
-        {"without": set(shown_ids) - set(chosen_ids)} if includes_rest else {"only": chosen_ids}
+        {"without": set(shown_ids) - set(chosen_ids)} if includes_unlisted else {"only": chosen_ids}
     )
     batch_options["promises"] = promises
     try:
@@ -186,7 +189,7 @@ def _validate_form(target: ProcessDefinition | None, justification: str, *, has_
     return next((str(message) for message, has_failed in checks.items() if has_failed), reason_problem(justification))
 
 
-# -- the plan -------------------------------------------------------------------------------------------------------
+# Building the migration plan
 
 
 def _target_version(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> ProcessDefinition | None:
@@ -241,7 +244,7 @@ def _submitted_choices(form: MultiDict[str, str]) -> list[tuple[str, str]]:
     return [(name, value) for name, value in form.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
 
 
-# -- the page -------------------------------------------------------------------------------------------------------
+# Building the page
 
 
 def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> MigrationPage:
@@ -254,19 +257,19 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, s
     instances = _running_instances(read, source, form.get("only", ""))
     verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     steps = list(_steps_to_map(plan, verdicts, form))
-    following = read.migrations.successors(source.id, target.id)
+    successors = read.migrations.successors(source.id, target.id)
     destinations = read.migrations.suggested_destinations(plan, verdicts)
     if suggested := {step: destination for step, destination in destinations.items() if f"{_PLACE}{step}" not in form}:
         plan = plan.edited(suggested)
         verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     old = read.deployments.process(source.id)
     new = read.deployments.process(target.id)
-    same = read.migrations.propose(source.id, target.id).elements
+    default_mapping = read.migrations.propose(source.id, target.id).elements
     return MigrationPage(
         source=source,
         target=target,
         versions=others,
-        places=_step_choices((old, new), plan, steps, same=same, following=following),
+        places=_step_choices((old, new), plan, steps, same=default_mapping, following=successors),
         times=_deadline_choices(new, plan, verdicts, form),
         verdicts=_describe_verdicts(
             read,

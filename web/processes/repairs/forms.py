@@ -1,4 +1,10 @@
-"""The form that repairs an instance, and its conversion to a repair plan."""
+"""The form that repairs an instance, and its conversion to a repair plan.
+
+A repair is an administrator's manual change to a running process instance. A token marks a step at which the instance
+currently is. Skipping a decision step, where a committee or signer decides, is the separate action `LEAVE_OUT` and
+needs a legal basis. The base class holds the reason and the variable to correct, which is either picked from a list
+(`entry`) or typed (`name`).
+"""
 
 from __future__ import annotations
 
@@ -27,8 +33,11 @@ class InstanceRepairForm(TypedRepair):
 
     act: RepairAct | None = None
     tokens: Sequence[str] = ()
+    # The ID of the step at which the instance continues.
     to: str = ""
+    # The ID of the incident to retry.
     incident: int = 0
+    # How to handle each step's deadline, by step ID.
     times: dict[str, TimeChoice] = field(default_factory=dict)
     usual: TimeChoice | None = None  # The default for deadlines that have no choice of their own.
     skipped_answers: Mapping[str, object] = field(default_factory=dict)  # The answers to record for a skipped step.

@@ -1,4 +1,9 @@
-"""Builds the repair page from an instance's current steps, values, deadlines and incidents."""
+"""Builds the repair page from an instance's current steps, values, deadlines and incidents.
+
+A repair is an administrator's manual change to a running process instance, and a verdict is the engine's preview of it.
+A token marks a step at which the instance currently is. At a decision step, a committee or signer decides, so the
+administrator cannot supply its answers.
+"""
 
 from __future__ import annotations
 
@@ -56,8 +61,9 @@ class RepairPage:
 
     instance: Instance
     title: str
+    # The step names by ID.
     names: Mapping[str, str]
-    places: Mapping[str, Sequence[TokenOption]]  # by step
+    places: Mapping[str, Sequence[TokenOption]]
     unsaid: Mapping[str, SkippedStepForm]
     steps: Sequence[Step]
     current_position: InstancePosition

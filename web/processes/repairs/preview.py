@@ -1,7 +1,9 @@
-"""Describes what a repair would do, or has done.
+"""Describes what a repair (an administrator's manual change to a running instance) would do, or has done.
 
-For the tasks that the repair ends, administrators learn who has them and what their body last decided. For a corrected
-value, they learn what the instance has already derived from it and keeps: assignees, due dates and paths.
+For the tasks that the repair ends, administrators learn who has them and what their body (a committee or other
+authority) last decided. For a corrected value, they learn what the instance has already derived from it and keeps:
+assignees, due dates and paths. A verdict is the engine's preview of the repair, and the action `LEAVE_OUT` skips a
+body's decision.
 """
 
 from __future__ import annotations
@@ -59,8 +61,11 @@ class RepairSummary:
     """The effects of a planned or completed repair, as text."""
 
     possible: bool
+    # Why the repair is not possible.
     reasons: Sequence[str]
+    # The tasks and other waits that the repair ends.
     ended: Sequence[str]
+    # The tasks and other waits that the repair starts.
     opened: Sequence[str]
     times: Sequence[str]
     data: Sequence[str]
@@ -83,15 +88,17 @@ def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) ->
     groups = {group for waiting in (*verdict.ended, *verdict.opened) for group in _candidate_groups(waiting)}
     group_titles = directory().group_titles(read.session, groups) if groups else {}
     timed_steps = {time.element_id for time in verdict.times}
-    leaves_out = any(step.act is RepairAct.LEAVE_OUT for step in plan.steps)
-    bypasses_decision = leaves_out or any(obstacle.code is ObstacleCode.DECIDED_THERE for obstacle in verdict.obstacles)
+    skips_decision = any(step.act is RepairAct.LEAVE_OUT for step in plan.steps)
+    bypasses_decision = skips_decision or any(
+        obstacle.code is ObstacleCode.DECIDED_THERE for obstacle in verdict.obstacles
+    )
     tasks = [read.tasks.get(waiting.task.id) for waiting in verdict.ended if waiting.task is not None]
     skipped_decisions = (
-        [message for task in tasks for message in describe_skipped_decision(read, task)] if leaves_out else []
+        [message for task in tasks for message in describe_skipped_decision(read, task)] if skips_decision else []
     )
     finishes = not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"}
     ends = finishes and _is_whole_plan(read, instance)
-    follows = [_describe_continuation(instance, leaves_out=leaves_out)] if finishes and not ends else []
+    follows = [_describe_continuation(instance, leaves_out=skips_decision)] if finishes and not ends else []
 
     def describe_wait(waiting: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
@@ -118,7 +125,7 @@ def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) ->
         ends=ends,
         stays=correction_warnings(read, plan),
         unsigned=describe_unsigned_submission(read, instance, {waiting.element_id for waiting in verdict.ended})
-        if leaves_out
+        if skips_decision
         else (),
         signers=awaited_signers(read, instance.id) if bypasses_decision else (),
         at_stake=[*skipped_decisions, *describe_claims(read, tasks)],
@@ -189,6 +196,7 @@ def describe_skipped_decision(read: Reading, task: Task) -> Iterator[str]:
 
     For an agenda of several plans, only those that the body did not consent to are listed.
     """
+    # This step records the letter with the result of the national review, so it stands for several bodies.
     if (task.process_id, task.element_id) == RECORD_LETTER:
         ahead = bodies_ahead(get_document(read.session, task.business_key or ""))
         names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)

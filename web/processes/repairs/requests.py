@@ -1,4 +1,8 @@
-"""The pages that list, show and answer repair requests, and set what needs two-person approval."""
+"""The pages that list, show and answer repair requests, and set what needs two-person approval.
+
+A repair is an administrator's manual change to a running process instance. The approval rule lists the actions (`acts`)
+that a second administrator must approve.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ from workflows.processes.repairs import (
 REQUESTS_PER_PAGE: Final = 25
 RULES_SHOWN: Final = 10
 
+# Register the title and the value labels with which the approval pages show a change of the rule.
 presents(ChangeApprovalRule, title=lambda _read, _command: str(ACTION_LABELS["lower_rule"]))
 value_kind("approval", lambda _read, code: _("Two-person approval") if code == "two" else _("No approval needed"))
 
@@ -128,6 +133,7 @@ def save_repair_rule() -> Response | tuple[str, int]:
 
 @converts("processes.save_repair_rule")
 def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApprovalRule:
+    """Convert an approval request that was stored as raw form data into its command."""
     return ChangeApprovalRule(tuple(stored_form.form.get("act", ())), stored_form.first("reason").strip())
 
 
@@ -158,6 +164,7 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
             return _approve(requested_repair)
         transact(lambda uow: close_request(uow, request_id, state, note=note))
     except RequestAnswered as answered:
+        # If this user has already given the same answer, the form was only submitted twice.
         if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
             flash(_("Someone else has already acted on this. Check the current status."), "due")
             return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
@@ -196,8 +203,8 @@ def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_PER_PAGE + 1, before=before)
     page_repairs, pagination = cursor_page("before", repairs, REQUESTS_PER_PAGE, lambda repair: repair.id)
     saved_rules = saved_rule_versions(read.session, limit=RULES_SHOWN)
-    alone = is_only_administrator(read.session, current_user.person_id, read.now)
-    single = composition().settings.single_administrator and not alone
+    is_sole_administrator = is_only_administrator(read.session, current_user.person_id, read.now)
+    allows_self_approval = composition().settings.single_administrator and not is_sole_administrator
     people = {person_id or "" for repair in repairs for person_id in (repair.asked_by, repair.answered_by)} | {
         rule.saved_by for rule in saved_rules
     }
@@ -211,7 +218,7 @@ def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
         for_two={act: ACTION_LABELS[act] for act in TWO_PERSON_DEFAULTS},
         not_agreed=pending_rule_removals(read.session),
         lowered=relaxed_actions(read.session),
-        single=single,
+        single=allows_self_approval,
         chosen=form.record,
         rules=saved_rules,
         form=form,

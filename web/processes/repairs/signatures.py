@@ -1,4 +1,8 @@
-"""Warnings before a signature is skipped: who could sign instead, and what is submitted unsigned."""
+"""Warnings before a repair skips a signature: who could sign instead, and what is submitted unsigned.
+
+An acting order is an official order that lets a substitute do the work of a position. An edition is a numbered version
+of a plan.
+"""
 
 from __future__ import annotations
 
@@ -59,6 +63,7 @@ def describe_unsigned_submission(read: Reading, instance: Instance, skipped: Col
     if number is None:
         return [_("It goes to the national level immediately, unsigned and without a letter of submission.")]
     edition = find_edition(read.session, document, number)
+    # The files that the plan's signing step requires and that the edition lacks.
     missing = missing_at(read.session, signing_of(document), document, edition)
     names = labels.file_roles(missing, document.level)
     return [

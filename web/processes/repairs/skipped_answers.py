@@ -1,4 +1,8 @@
-"""The forms in which an administrator supplies a skipped step's answers, or the path to take after it."""
+"""The forms in which an administrator supplies a skipped step's answers, or the path to take after it.
+
+When a repair skips a step of a running instance, later gateways may still need that step's results. A token marks a
+step at which the instance currently is.
+"""
 
 from __future__ import annotations
 
@@ -86,6 +90,7 @@ def build_skipped_step_forms(
         earlier_answers: The answers of an earlier request, which fill in the form.
     """
     process = read.deployments.process(instance.definition_id)
+    # A `whole` token stands for all items of a multi-instance step together.
     task_ids = {token.element_id: token.task for token in tokens if not token.whole}
     tasks = read.tasks.named([task for task in task_ids.values() if task])
     step_forms = {}
@@ -117,6 +122,7 @@ def build_skipped_step_forms(
 
 
 def _references(read: Reading, task: Task | None) -> References:
+    """Return the lookup that supplies options, such as a plan's files, for a task's reference fields."""
     return lambda kind: composition().panels.references(read, task, kind) if task is not None else ()
 
 
@@ -167,6 +173,7 @@ def _path_question(
         parsed = read_condition(f"={condition.text}") if condition.is_feel else None
         clauses = parsed.clauses if parsed is not None else ()
         all_clauses += clauses
+        # One satisfied clause is enough for an `or` condition.
         needed = clauses[:1] if parsed is not None and parsed.joint == OR else clauses
         if needed and all(clause.comparison in {"=", EMPTY} for clause in needed):
             paths[flow_id] = {clause.variable: _satisfying_value(clause) for clause in needed}

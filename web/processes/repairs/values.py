@@ -1,4 +1,9 @@
-"""Describes the values of an instance for a repair, with their form labels and suitable controls."""
+"""Describes the values of an instance for a repair, with their form labels and suitable controls.
+
+An administrator can correct a process variable, unless it belongs to the decision of a body (a committee or other
+authority). A path is the dotted name of a variable or of one of its members. A `KnownValue` gives the label and type
+that the process's forms define for a path.
+"""
 
 from __future__ import annotations
 
@@ -147,8 +152,9 @@ class InstanceValues:
     def changes(self, variables: Values) -> list[str]:
         """Describe each value that a repair changes, beside its current value."""
         parts = dict(self._flatten(variables))
-        gone = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
-        changed = {path: value for path, value in (parts | gone).items() if value != self._present.get(path, ...)}
+        removed = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
+        # The default `...` differs from every value, so a new path always counts as changed.
+        changed = {path: value for path, value in (parts | removed).items() if value != self._present.get(path, ...)}
         descriptions: list[str] = []
         for path, value in (changed or parts).items():
             facts = {"name": self.label(path), "after": self._format_value(path, value)}

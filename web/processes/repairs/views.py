@@ -1,4 +1,8 @@
-"""The views in which an administrator chooses a repair, previews it, and applies or requests it."""
+"""The views in which an administrator chooses a repair, previews it, and applies or requests it.
+
+A repair is a manual change to a running process instance, such as skipping a step or correcting a variable. In this
+module, `plan` is the description of that change (`RepairPlan`). Messages flashed as "due" are displayed as warnings.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ def repair(instance_id: str) -> str:
                     read, form, earlier_request.plan.steps[0].variables
                 )
             form.detect_skipped_decision(tokens, deciding_steps(read, instance_id))
+        # An earlier answer for which no step form has a field goes into the free name-and-value input.
         if form.skipped_answers:
             field_names = {
                 name
@@ -81,11 +86,13 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         form.answer(forms_of_skippable_steps(read, instance_id, form, only_chosen=True))
         if form.errors:
             return repair_page(read, instance_id, form), 422
+    # Apply the user's default choice to every deadline that has no choice of its own.
     if form.usual is not None and form.act in ACTIONS_ENDING_STEPS:
         form.times |= dict.fromkeys(undecided_times(preview(form.plan(instance_id))), form.usual)
     plan = form.plan(instance_id, request.form.get("revision", type=int))
     if is_confirmed:
         form.check_reason()
+    # `seen` identifies the repair that was previewed. Only that repair may be applied.
     if not is_confirmed or form.errors or request.form.get("seen") != form.preview_key(instance_id):
         return _render_preview(instance_id, form, changed=is_confirmed and not form.errors)
     with reading() as read:

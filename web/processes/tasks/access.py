@@ -1,4 +1,9 @@
-"""The access table for the task routes: which response each kind of user gets."""
+"""The access table for the task routes: which response each kind of user gets.
+
+`task_lines` gives the response for the user's `own` task, an unclaimed task offered to them (`open_`), a task that a
+`colleague` has claimed, the task of the `next_step`, and a `finished` task. `repair` overrides these for
+administrators. `CHECKED` means that access is allowed but the sample input is invalid (422).
+"""
 
 from __future__ import annotations
 

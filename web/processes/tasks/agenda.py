@@ -1,4 +1,7 @@
-"""The view that combines a body's agenda tasks into one, moving the draft answers with their plans."""
+"""The view that combines a body's agenda tasks into one, moving the draft answers with their plans.
+
+A body is a reviewing committee. In an agenda task, it decides on several plans, with one form row for each.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +26,7 @@ from workflows.core.form_values import rows, text
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.review import agendas
 
+# Splits an input name in a plan's row into its prefix, the row index and the field.
 _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
 
 

@@ -1,4 +1,8 @@
-"""Describes who has a task, or who could claim it."""
+"""Describes who has a task, or who could claim it.
+
+A task is offered to positions (its candidate groups), each a role at a unit. A position's holders are the people
+appointed to it and any substitutes, who have an acting order (`holder.order`).
+"""
 
 from __future__ import annotations
 
@@ -96,6 +100,7 @@ def describe_awaited_position(read: Reading, position: str, tasks: Sequence[Task
     if not present or any(holder.order is None for holder in present):
         return describe_candidate_positions(read, [position])
     assignees = {task.assignee for task in tasks if task.assignee and position in task.candidate_groups}
+    # Substitutes who are not allowed to sign for this position are not named.
     barred = barred_among(read.session, position, {holder.person for holder in present})
     title = directory().group_title(read.session, position)
     acting = [

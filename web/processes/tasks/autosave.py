@@ -50,6 +50,7 @@ def draft(task_id: str) -> Response:
         person = current_user.person_id
         merge = None
         version = store.sent_version(request.form)
+        # Another person's draft of a decision is replaced, not merged.
         overwrite = is_others_decision_draft(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:
             try:
@@ -82,6 +83,7 @@ def draft(task_id: str) -> Response:
         hidden = bound.hidden_boxes
         now = uow.now
     unseen_merge = merge if merge is not None and merge.brings_news else None
+    # `joined` is a merge whose answers the page does not show yet, and `base` is the base for the next merge.
     state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": not was_mine}
     response = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
     # A page that does not show the whole draft keeps its old version, so its next save is merged again.

@@ -1,4 +1,9 @@
-"""Assembles the task page: its form, its draft, the available actions and its subject."""
+"""Assembles the task page: its form, its draft, the available actions and its subject.
+
+A draft is a task's autosaved answers, whereas a `NewerDraft` is a later, unsubmitted edition (version) of the plan.
+Other features add panels (`Contribution`) to named slots of the page. A partner is an outside organisation that is
+consulted on a plan, and from which other people's personal data is masked.
+"""
 
 from __future__ import annotations
 
@@ -94,14 +99,17 @@ class TaskPageView:
         self.is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
         self.is_done = task.state is TaskState.COMPLETED
         self._is_assignee = self.is_open and task.assignee == user.person_id
+        # The idempotency token of the form.
         self.once = secrets.token_urlsafe(16)
         self.back = back  # the list from which the task was opened
         self.back_fields = back_fields(back)
         self.slots = Slots()
-        # The views set these after a submission that did not complete the task.
-        # The submitted page's merge base, which lacks another window's changes.
+        # The views set the next four attributes after a submission that did not complete the task. This one is the
+        # submitted page's merge base, which lacks another window's changes.
         self.sent_base: str | None = None
-        self.looked_at = ""  # The submitted page's edition mark. It is kept until the user is told of a change.
+        # The submitted page's token of the editions shown. It is kept until the user is told of a change.
+        self.looked_at = ""
+        # The message that somebody else has claimed or completed the task.
         self.conflict = ""
         self.in_the_way: Sequence[str] = ()  # Why the task was not completed.
 
@@ -213,7 +221,7 @@ class TaskPageView:
         read = self._read
         task = self.task
         form = self._bound
-        # Others' forms contain names.
+        # A partner does not see the form of another office's task, because it contains names.
         if form is None and self.is_open and (self._is_candidate or self._mask is None):
             try:
                 form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._is_candidate)
@@ -361,7 +369,7 @@ class TaskPageView:
 
     @lazy_property
     def minutes(self) -> Task | None:
-        """The minutes that led to this task, while the user can reopen them."""
+        """The task that recorded the consultation's minutes before this one, while the user can reopen it."""
         return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._is_candidate else None
 
     @lazy_property
@@ -397,7 +405,8 @@ class TaskPageView:
 def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
     """Return the form of a task, or None if its step has none.
 
-    Without `for_page`, the question about the substance stays the checkbox that other clients submit.
+    The page asks whether the plan's substance has changed as an explicit yes or no. Without `for_page`, that question
+    stays the checkbox that other clients submit.
 
     Raises:
         FormSchemaError: The stored form cannot be shown.
@@ -456,6 +465,7 @@ def _load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | Non
 
 
 def _add_row_notes(read: Reading, task: Task, form: BoundForm) -> None:
+    """Add the notes that features supply for each plan to that plan's row in the form."""
     rows = [control for control in form.walk() if control.row and control.base.get("plan_key")]
     notes = composition().panels.row_notes(read, task) if rows else {}
     for row in rows:
@@ -499,6 +509,7 @@ def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
 
 
 def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:
+    """Return the consultation's completed minutes task if the user completed it and can still reopen it."""
     process_id, element_id = MINUTES
     plan = find_document(read.session, task.business_key or "") if task.process_id == process_id else None
     steps = STEPS.of(read.session, plan.id) if plan else ()
@@ -577,6 +588,7 @@ def _open_form(
         inputs = {**fresh.controls[0].shown, **restored} if restored else None
     opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
     shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})
+    # A feature may supply inputs from its own records, which take precedence.
     if not (rejected_submission or masked) and (recorded := composition().panels.inputs(read, task, shown_inputs)):
         return form.open(variables, {**shown_inputs, **recorded}, chosen=chosen, proposed=proposed)
     return opened

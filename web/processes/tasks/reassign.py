@@ -60,6 +60,7 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
             uow.tasks.assign(task_id, lookup.chosen.code, reason=reason)
         name = lookup.chosen.label
     except NotAuthorized:
+        # A repeated submission is refused, because the task now belongs to the colleague. That is not an error.
         if not was_done(instance_id, "task_assigned", task=task_id, assignee=colleague, reason=reason):
             raise
         with reading() as read:
@@ -89,5 +90,7 @@ def _look_up_colleague(read: Reading, task: Task) -> Lookup:
 
 
 def _render_page(task: Task, lookup: Lookup, *, reason: str = "", sent: bool = False) -> str:
-    alone = not lookup.text and not lookup.chosen and not lookup.hits.options
-    return render_template("tasks/hand_over.html", task=task, found=lookup, reason=reason, sent=sent, alone=alone)
+    has_no_colleagues = not lookup.text and not lookup.chosen and not lookup.hits.options
+    return render_template(
+        "tasks/hand_over.html", task=task, found=lookup, reason=reason, sent=sent, alone=has_no_colleagues
+    )

@@ -1,4 +1,4 @@
-"""Refreshes the list of what an edition lacks when another edition is chosen or a file is added."""
+"""Refreshes the list of required files ("enclosures") that the chosen edition of a plan lacks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The views of the inbox and the task page, including claiming and releasing a task."""
+"""The views of the inbox and the task page, including claiming and releasing a task.
+
+Besides tasks, the inbox lists requests that await the user's approval, optional work, and plans or inputs that are with
+other offices.
+"""
 
 from __future__ import annotations
 
@@ -82,9 +86,9 @@ def inbox() -> str:
             count_days=count_days,
             holders=lambda tasks: assignee_labels(read, tasks, reader=present_user()),
         )
-        owed = [] if listing.searched else owed_inputs(read, current_user)
+        awaited_inputs = [] if listing.searched else owed_inputs(read, current_user)
         submitted_plans = [] if listing.searched else find_submitted_plans(read, current_user)
-        rounds = [] if listing.searched else open_consultations(read, current_user)
+        consultation_rounds = [] if listing.searched else open_consultations(read, current_user)
         shows_to_do = listing.criteria.active_tab is TaskList.TO_DO
         shows_waiting = listing.criteria.tab is TaskList.WAITING and not (listing.filtered or listing.criteria.after)
         optional = OptionalPage()
@@ -92,18 +96,24 @@ def inbox() -> str:
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
         proposals = waiting_proposals(read)
         repairs = waiting_repairs(read)
-        actions = waiting_change_requests(read)
+        change_requests = waiting_change_requests(read)
         confirmations = confirmations_for(read, present_user())
-        approvals = 0 if listing.searched else len(proposals) + len(repairs) + len(actions) + len(confirmations)
+        approval_count = (
+            0 if listing.searched else len(proposals) + len(repairs) + len(change_requests) + len(confirmations)
+        )
         open_id = request.args.get("task", "")
         page = _build_task_pane(read, open_id, listing.criteria) if open_id else None
         return render_template(
             "tasks/inbox.html",
             inbox=add_to_tab_counts(
-                listing, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(submitted_plans)}
+                listing,
+                {
+                    TaskList.TO_DO: approval_count + len(consultation_rounds),
+                    TaskList.WAITING: len(awaited_inputs) + len(submitted_plans),
+                },
             ),
-            rounds=rounds if shows_to_do else (),
-            owed=owed if shows_waiting else (),
+            rounds=consultation_rounds if shows_to_do else (),
+            owed=awaited_inputs if shows_waiting else (),
             above=submitted_plans if shows_waiting else (),
             optional=optional,
             tabs=TABS,
@@ -118,7 +128,7 @@ def inbox() -> str:
             proposals=proposals if shows_to_do else (),
             repairs=repairs if shows_to_do else (),
             action_labels=ACTION_LABELS,
-            acts=actions if shows_to_do else (),
+            acts=change_requests if shows_to_do else (),
             confirmations=confirmations if shows_to_do else (),
             absent=absence_notice_for(read, current_user.person_id),
             administrator=administrator_position(present_user()),

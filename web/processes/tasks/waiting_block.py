@@ -1,4 +1,8 @@
-"""Prepares the block that says what a record waits for. The macro `waiting_block` shows it."""
+"""Prepares the block that says what a record waits for. The macro `waiting_block` shows it.
+
+A binding connects a kind of record to the process that handles it. An added decision is one made at a step that an
+office has added to that process.
+"""
 
 from __future__ import annotations
 

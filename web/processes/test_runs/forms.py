@@ -1,4 +1,8 @@
-"""The forms of a test run: its start, message data and advancing time. Also fills in example answers."""
+"""The forms of a test run: its start, message data and advancing time. Also fills in example answers.
+
+A test run (`Trial`) simulates a process draft. Its `Script` records the start data and the tester's moves. The
+`_locale` parameters are only cache keys, because labels are translated.
+"""
 
 from __future__ import annotations
 
@@ -215,6 +219,7 @@ def submit_with_examples(
             for control in bound.walk()
             if control.error
             for name, texts in _example_inputs(control, today).items()
+            # A rejected date has a `nearest` allowed date, which may replace an example but not the user's input.
             if not any((original_inputs if control.nearest else inputs).get(name, ()))
         }
         if not missing:

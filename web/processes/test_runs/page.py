@@ -1,4 +1,8 @@
-"""Builds the page of a test run: its tokens, open tasks, outgoing messages and the moves so far."""
+"""Builds the page of a test run: its position, open tasks, outgoing messages and the moves so far.
+
+A test run (`Trial`) simulates a process draft by replaying the tester's moves. A move answers a task, delivers a
+message, starts optional work or advances the simulated time.
+"""
 
 from __future__ import annotations
 
@@ -103,12 +107,15 @@ class TrialPage:
     tasks: Sequence[TrialTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
     system: Sequence[AutomaticStepRow]
+    # The messages for which the process is waiting.
     awaited: Sequence[Awaited]
     troubles: Sequence[tuple[str, str]]  # Each incident's step and error.
+    # The next time to which the test run can advance.
     next_moment: dt.datetime | None
     outgoing_messages: Sequence[OutgoingMessage]
     done: Sequence[MoveRow]
     lost: int  # The number of moves that could not be replayed.
+    # Why a move could not be made.
     refused: str
     day: BoundForm
 
@@ -156,7 +163,7 @@ def trial_page(
         ],
         next_moment=next_move[0] if next_move else None,
         outgoing_messages=outgoing_messages(read, trial_run)[-MAX_MESSAGES_SHOWN:],
-        done=[_move_row(done) for done in trial_run.done],
+        done=[_move_row(applied) for applied in trial_run.done],
         lost=len(stored_run.script.moves) - len(trial_run.done),
         refused=explain_refused_move(trial_run.refused) if trial_run.refused else "",
         day=day or day_form(trial_run),
@@ -164,7 +171,7 @@ def trial_page(
 
 
 def key_of(answer: TaskAnswer) -> str:
-    """Return the key that identifies an open task in a URL."""
+    """Return the key that identifies an open task in a URL. `place` distinguishes several tasks of one step."""
     return f"{answer.place}:{answer.element_id}"
 
 
@@ -221,17 +228,19 @@ def _due_facts(read: Reading, task: Task, created: engine.events.TaskCreated) ->
     }
 
 
-def _move_row(done: AppliedMove) -> MoveRow:
-    move = done.move
+def _move_row(applied: AppliedMove) -> MoveRow:
+    move = applied.move
     if isinstance(move, TaskAnswer):
         outcome = labels.label(labels.OUTCOMES, move.outcome) if move.outcome else ""
-        return MoveRow(done.at, str(_("“%(step)s” is done", step=done.step)), outcome)
+        return MoveRow(applied.at, str(_("“%(step)s” is done", step=applied.step)), outcome)
     if isinstance(move, MessageMove):
-        return MoveRow(done.at, str(_("Message “%(name)s” has arrived", name=label(PROCESS_MESSAGES, move.name))), "")
+        return MoveRow(
+            applied.at, str(_("Message “%(name)s” has arrived", name=label(PROCESS_MESSAGES, move.name))), ""
+        )
     if isinstance(move, OptionalStepMove) and not move.chosen:
-        return MoveRow(done.at, str(_("“%(step)s” is done", step=done.step)), "")
+        return MoveRow(applied.at, str(_("“%(step)s” is done", step=applied.step)), "")
     if isinstance(move, OptionalStepMove):
-        return MoveRow(done.at, str(_("“%(step)s” was started by choice", step=done.step)), "")
+        return MoveRow(applied.at, str(_("“%(step)s” was started by choice", step=applied.step)), "")
     if isinstance(move, LastDay):
-        return MoveRow(done.at, str(_("Time advanced to the last day of “%(step)s”", step=done.step)), "")
-    return MoveRow(done.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")
+        return MoveRow(applied.at, str(_("Time advanced to the last day of “%(step)s”", step=applied.step)), "")
+    return MoveRow(applied.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")

@@ -1,4 +1,8 @@
-"""The "check your answers" page: when a task needs it, and what it shows."""
+"""The "check your answers" page: when a task needs it, and what it shows.
+
+The completion is tried in a transaction to learn its effects on other people's work. If the user must confirm first,
+the transaction is rolled back. The confirmation carries a hash (`mark`) of the effects that the page showed.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,7 @@ def complete_if_confirmed(
     must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
     def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:
+        """Complete the task. With a snapshot of the earlier state, it can be reopened later."""
         uow.prepare_reads()
         if task.assignee != uow.actor.id and (from_page or keeps):
             with suppress(TaskNotActive):  # Completing the task distinguishes a repeat from a late submission.
@@ -68,6 +73,7 @@ def complete_if_confirmed(
         first_entry_index = len(uow.happened)
         with uow.reopenings.keeping(task.id) if keeps else nullcontext():
             completed_task = complete_task(uow, keeps)
+        # No audit entry was written, so this submission repeats an earlier one.
         if not uow.happened:
             return Completion(completed_task, is_new=False, effects=Effects())
         effects = effects_of(uow, since=first_entry_index)
@@ -90,7 +96,8 @@ def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, quest
     """Render the page. It carries the submission unchanged, including the mark of the edition that was shown."""
     form = page.form
     outcome = str(form.outcome.value) if form and form.outcome else None
-    current = {SURE: questions.mark, "draft_version": str(page.draft_version), "draft_base": page.draft_base}
+    # `SURE` is the field with which the user confirms the questions about unusual answers.
+    updated_fields = {SURE: questions.mark, "draft_version": str(page.draft_version), "draft_base": page.draft_base}
     return render_template(
         "tasks/confirm.html",
         page=page,
@@ -100,5 +107,5 @@ def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, quest
         questions=questions.texts,
         shown=told_effects(read, effects),
         is_final=bool(effects.found) or is_irreversible(page.task, outcome),
-        sent=sent_again(current),
+        sent=sent_again(updated_fields),
     )

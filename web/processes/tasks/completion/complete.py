@@ -1,4 +1,10 @@
-"""Validates a task's form and completes the task. A rejected or late submission keeps all its input."""
+"""Validates a task's form and completes the task. A rejected or late submission keeps all its input.
+
+Besides the answers, the form has hidden fields. `shown` identifies the plan editions that the page displayed, so that
+nobody decides on content that they have not seen. `draft_base` is the base for merging with autosaved answers.
+`draft_keep` resolves a merge conflict ("mine" or "theirs"), adopts a colleague's answers ("take"), or asks whether an
+earlier submission arrived ("ask"). `once` is the idempotency token.
+"""
 
 from __future__ import annotations
 
@@ -138,18 +144,19 @@ def _finish(
     def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
         if shown_editions or edition_to_submit is not None:
             with suppress(TaskNotActive):  # Completing the task below handles repeated and late submissions.
-                mark = request.form.get("shown", "")
+                shown_token = request.form.get("shown", "")
                 ensure_shown_editions_unchanged(
                     uow.session,
                     uow.tasks.hold(task_id),
-                    parse_shown_editions(mark),
+                    parse_shown_editions(shown_token),
                     sends=edition_to_submit,
                     capacity=uow.actor.capacity,
                 )
                 ensure_screened_edition_intact(uow.session, task, outcome)
-                ensure_newer_draft_was_shown(uow, task, shown_editions, mark)
+                # Here, a newer draft is a later edition of the plan, not autosaved answers.
+                ensure_newer_draft_was_shown(uow, task, shown_editions, shown_token)
                 if edition_to_submit is not None and not shown_editions:
-                    ensure_newer_draft_unchanged(uow, task, edition_to_submit, mark)
+                    ensure_newer_draft_unchanged(uow, task, edition_to_submit, shown_token)
         completed_task = uow.tasks.complete(task_id, values, outcome=outcome, comment=comment, words=answer_labels)
         if can_reopen and bound:  # a reopened task starts with what was typed
             draft_options = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
@@ -333,6 +340,7 @@ def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[s
     """Report who claimed or completed the task first, and keep the user's input."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
+        # A feature may accept the late submission at another URL. Status 307 posts the form there again.
         if "draft_keep" not in request.form and (url := composition().panels.fallback(uow, task)):
             return redirect(url, 307)
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):

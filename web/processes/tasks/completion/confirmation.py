@@ -1,6 +1,8 @@
 """The confirmation of a finished task, which names the task, its edition and what comes next.
 
-If no task of the instance is open yet, the worker is about to start the next step or another instance has it.
+If no task of the instance is open yet, the worker is about to start the next step or another instance has it. An
+edition is a numbered version of a plan, a unit is the province or cluster that writes it, and a body is a committee or
+authority that decides on it.
 """
 
 from __future__ import annotations
@@ -93,6 +95,7 @@ def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> s
     if not effects.can_be_taken_back:
         return message
     summary = told_effects(read, effects)
+    # Each entry says whose work is affected and what happens to it.
     names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:MAX_NAMED]]
     if (remaining := summary.total - len(names)) > 0:
         names.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
@@ -128,11 +131,11 @@ def _describe_objection_hearing(read: Reading, task: Task) -> str:
     return labels.closed_up(meeting, rejection.body)
 
 
-def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opened: Sequence[Task]) -> str:
+def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, open_tasks: Sequence[Task]) -> str:
     """Describe the tasks that follow. A task that was already open is parallel work and is left out."""
     following = follow_up_tasks(read, task)
     if following is None:
-        following = [open_task for open_task in opened if open_task.created_at >= ended_at]
+        following = [open_task for open_task in open_tasks if open_task.created_at >= ended_at]
         if not following:
             return certain_next_step_name(read, task)
     holders = holders_of(read, following[:MAX_NAMED], reader=present_user())
@@ -145,9 +148,9 @@ def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, opene
     return ", ".join(descriptions)
 
 
-def _describe_returned_plan_tasks(read: Reading, task: Task, decided: Sequence[ShownEdition]) -> list[str]:
+def _describe_returned_plan_tasks(read: Reading, task: Task, decided_editions: Sequence[ShownEdition]) -> list[str]:
     """Describe the units' tasks for plans that a national body has returned. They are in other instances."""
-    plan_keys = [edition.plan_key for edition in decided if edition.plan_key != task.business_key]
+    plan_keys = [edition.plan_key for edition in decided_editions if edition.plan_key != task.business_key]
     if not plan_keys:
         return []
     returned_plans = select(Document).where(Document.plan_key.in_(plan_keys), Document.state == DocumentState.RETURNED)

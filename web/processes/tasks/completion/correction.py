@@ -1,4 +1,8 @@
-"""The page on which a body corrects a recorded decision, or withdraws it to decide again."""
+"""The page on which a body corrects a recorded decision, or withdraws it to decide again.
+
+A body is a committee or authority that decides on plans. A correction adds a new version of the decision and must keep
+the plan on the same path through the process. Any other change needs a withdrawal, which the code also calls a recall.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ class DecisionCorrectionView:
     title: str
     # The current version of the decision.
     current_decision: DecisionView
+    # Whether the decision can still be corrected.
     is_open: bool
     words: Mapping[str, str]  # The labels of the outcomes that keep the plan on the same path.
     form: TaskForm
@@ -163,6 +168,7 @@ def _task_outcomes_and_fields(read: Reading, task: Task, decision: Decision) -> 
     """Return the outcome labels of the task's own form by code, and all its fields by key."""
     form = read_form(read, task)
     is_ending_body = decision.body == read.session.get_one(Cycle, decision.cycle_id).ending_body
+    # Open the form with one empty plan row to see its outcomes. `ends` says whether this body ends the review.
     controls = list(form.open({**task.variables, "ends": is_ending_body, "plans": [{}]}).walk()) if form else []
     deciding = (control for control in controls if control.field.outcome or is_decision(control.field))
     outcome_labels = {option.code: option.source_label for control in deciding for option in control.options}
@@ -214,6 +220,7 @@ def _meeting_number(task_field: Field | None, *, hint: str) -> dict[str, object]
 
 def _resolution_date_limits(body: str) -> DateRange:
     """Return the earliest and latest dates on which a body can have passed its resolution."""
+    # The limits refer to dates in the plan's history. A limit with `ask` only needs confirmation.
     before = [f"{PLAN_DAY}{day}" for day in DAYS_BEFORE.get(body, ())]
     edition = f"{PLAN_DAY}{PlanDay.EDITION}"
     uploaded = [{"day": edition, "days": -MAX_DAYS_BEFORE_EDITION}, {"day": edition, "ask": True}]

@@ -1,4 +1,9 @@
-"""Turns an error from completing a task into messages for the form, which keeps the user's input."""
+"""Turns an error from completing a task into messages for the form, which keeps the user's input.
+
+Most errors concern an edition, which is a numbered version of a plan: it lacks required files (`EnclosuresMissing`), it
+has changed since the page showed it (`ShownChanged`), or a newer one was started that the page did not mention
+(`NewerDraftUntold`).
+"""
 
 from __future__ import annotations
 
@@ -47,6 +52,7 @@ def mark_refusal(error: DomainError | EngineError, form: BoundForm | None) -> li
     if form is None or control is None or control.error:
         return messages
     add_control_error(form, control, " ".join(messages))
+    # Such an error concerns the stored edition, not the value that the user entered.
     control.about_record = isinstance(error, EnclosuresMissing) or {"why", "edition"} <= error.facts.keys()
     return []
 
@@ -58,6 +64,7 @@ def _control_for_error(error: DomainError, form: BoundForm) -> Control | None:
         if control.field.has_value and not (control.hidden or control.row or control.field.scope)
     ]
     keys = error_field_keys(error)
+    # None of the missing files is mandatory, so the user can give a reason instead.
     if isinstance(error, EnclosuresMissing) and Demand.REQUIRED not in error.missing.values():
         keys = error_field_keys(ReasonRequired())
     named_control = next((control for key in keys for control in controls if control.field.key == key), None)
@@ -98,6 +105,7 @@ def _describe_general_error(error: DomainError) -> list[str]:
 
 def _describe_differences(change: EditionDifference) -> list[str]:
     messages = [] if change.same_edition else [_describe_edition_change(change)]
+    # Files that the user may not read are named only by their kind.
     by_kind = ((labels.label(labels.FILE_ROLES, kind), added_at) for kind, added_at in change.unread)
     for name, added_at in (*change.added, *by_kind):
         facts = {"plan": translated(change.title), "name": name, "since": date_time(added_at)}
@@ -115,6 +123,7 @@ def _describe_differences(change: EditionDifference) -> list[str]:
 
 
 def _describe_edition_change(change: EditionDifference) -> str:
+    # `sealing.NAME` is the generated file that holds the plan's structured content.
     files = (str(labels.FILE_ROLES["content"]) if name == sealing.NAME else name for name in change.files)
     facts = {"plan": translated(change.title), "was": change.was, "now": change.now, "files": ", ".join(files)}
     facts["since"] = date_time(change.since) if change.since is not None else ""

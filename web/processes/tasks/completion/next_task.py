@@ -1,4 +1,7 @@
-"""Chooses the task that opens after a person has completed one. It is never a side task of a plan."""
+"""Chooses the task that opens after a person has completed one.
+
+It is never a side task, which runs alongside the main sequence of a plan's steps.
+"""
 
 from __future__ import annotations
 

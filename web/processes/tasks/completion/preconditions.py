@@ -1,6 +1,7 @@
 """Predicts the errors, beyond form validation, that completing a task would raise.
 
-The user can then see all problems after a single submission.
+The user can then see all problems after a single submission. The errors concern editions (numbered versions of a plan):
+one that has changed unseen, a newer draft edition, or one that is not ready to be submitted.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from workflows.processes.claiming import can_work_on
 
 
 def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
-    """Return the errors that submitting a form would raise. `mark` identifies the editions its page showed."""
+    """Return the errors that submitting a form would raise. `shown_token` identifies the editions its page showed."""
     if form is None or not can_work_on(read, task, current_user.actor):
         return []
     if any(error.searched or error.filled for error in form.errors):
@@ -50,18 +51,22 @@ def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None,
 
 
 def _unseen_change_errors(
-    read: Reading, task: Task, shown_editions: Sequence[ShownEdition], edition_to_submit: int | None, mark: str
+    read: Reading, task: Task, shown_editions: Sequence[ShownEdition], edition_to_submit: int | None, shown_token: str
 ) -> Iterator[DomainError]:
     """Yield errors for changes and newer drafts that the user's page did not show."""
     changed = changed_since(
-        read.session, task, parse_shown_editions(mark), sends=edition_to_submit, capacity=current_user.actor.capacity
+        read.session,
+        task,
+        parse_shown_editions(shown_token),
+        sends=edition_to_submit,
+        capacity=current_user.actor.capacity,
     )
     if changed is not None:
         yield changed
     try:
-        ensure_newer_draft_was_shown(read, task, shown_editions, mark)
+        ensure_newer_draft_was_shown(read, task, shown_editions, shown_token)
         if edition_to_submit is not None and not shown_editions:
-            ensure_newer_draft_unchanged(read, task, edition_to_submit, mark)
+            ensure_newer_draft_unchanged(read, task, edition_to_submit, shown_token)
     except NewerDraftUntold as error:
         yield error
 

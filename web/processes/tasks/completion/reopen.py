@@ -35,6 +35,7 @@ class ReopenStatus:
 
     blocking_reason: str = ""  # Why the task cannot be reopened. Empty if it can.
     instead: str = ""  # What the user can do instead.
+    # The reason for reopening that the user has entered.
     reason: str = ""
 
 
@@ -62,6 +63,7 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
         uow.reopenings.reopen(task_id, reason=reason)
 
     try:
+        # This raises `NotShown` and rolls back until the user has confirmed the effects on other people's work.
         transact_shown(reopen_task, further=own_cancelled_tasks)
     except NotShown as unconfirmed:
         with reading() as read:

@@ -51,6 +51,7 @@ def merge_answers(base: str, my_answers: DraftAnswers, their_answers: DraftAnswe
         if _hash(my_inputs) != base_hash and _hash(their_inputs) != base_hash and _is_row_list(name):
             # Both sides added or removed rows. The rows that have answers are restored below.
             result[name] = []
+    # Keep every row that still has an answer in its list, whichever side added it.
     filled = {":".join(name.split(":")[: _ROW_FIELD_NAME_PARTS - 1]) for name in result if not _is_row_list(name)}
     for name in filter(_is_row_list, {**my_fields, **their_fields}):
         listed = [*my_answers.get(name, ()), *their_answers.get(name, ())]
@@ -75,6 +76,7 @@ def _group_by_field(answers: DraftAnswers) -> dict[str, Inputs]:
 
 
 def _is_row_list(name: str) -> bool:
+    """Return whether an input is `v:<list>:row`, which holds the IDs of a repeating list's rows."""
     return name.split(":")[2:] == ["row"]
 
 

@@ -1,6 +1,7 @@
-"""Identifies the rows of a draft, so that its answers can be shown or restored later.
+"""Identifies the rows of a draft (a task's autosaved answers), so that they can be shown or restored later.
 
-A withdrawn task has no variables, and the task that replaces it may have different rows.
+A withdrawn task has no variables, and the task that replaces it may have different rows. Fixed rows come from the
+process's data, such as one row per plan. Their read-only cells (`field.shown`) identify them.
 """
 
 from __future__ import annotations
@@ -96,6 +97,7 @@ def unrestored_row_names(form: BoundForm, earlier: EarlierDraft) -> tuple[str, .
 
 
 def _sorted_rows(earlier: EarlierDraft) -> list[tuple[str, Sequence[str]]]:
+    """Return a draft's rows in their original order. Sorting by length first puts row 10 after row 9."""
     return sorted(earlier.draft.rows.items(), key=lambda row: (len(row[0]), row[0]))
 
 

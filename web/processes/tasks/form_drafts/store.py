@@ -1,4 +1,4 @@
-"""Stores the drafts of task forms. Version numbers prevent a draft from being overwritten unseen."""
+"""Stores drafts, the autosaved answers of task forms. Version numbers prevent overwriting a draft unseen."""
 
 from __future__ import annotations
 
@@ -33,10 +33,13 @@ class Draft:
 
     person_id: str
     version: int
+    # The entered texts, by input name.
     typed: dict[str, list[str]]
     updated_at: dt.datetime
+    # The answers of another window or person that this draft overwrote.
     previous: dict[str, list[str]] | None = None
-    rows: dict[str, list[str]] = field(default_factory=dict)  # see web.processes.tasks.form_drafts.rows
+    # The name and fingerprint of each answered row, by the prefix of its inputs.
+    rows: dict[str, list[str]] = field(default_factory=dict)
 
 
 class StaleDraft(Exception):
@@ -94,6 +97,7 @@ def save_draft(
         row = session.get_one(TaskDraft, task_id, with_for_update=True)
         if added is not None:
             return _draft_from_row(row)
+    # Unchanged answers keep their version and cannot conflict.
     if _parse_inputs(row.typed) == _parse_inputs(content):
         row.person_id = person_id
         row.typed = content

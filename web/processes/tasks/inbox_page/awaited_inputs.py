@@ -1,4 +1,7 @@
-"""Lists the provinces' inputs that a cluster's office waits for without having passed on a task."""
+"""Lists the inputs that a cluster's planners still await from its member provinces.
+
+A cluster is a group of provinces with a joint plan. These waits have no task, so the inbox lists them separately.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +30,17 @@ class OwedInput:
     """A province whose input a plan of its cluster waits for."""
 
     province: str
+    # The title of the cluster's plan.
     title: str
+    # The code of the planning cycle.
     cycle: str
+    # The code of the cluster.
     unit: str
 
 
 def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     """Return the inputs that are missing from the plans of the user's cluster that still accept input."""
+    # Only a user whose current position writes the cluster's plan sees the list.
     if user.capacity is None or not drafts_for(user.actor.groups, PlanLevel.CLUSTER, user.capacity.unit):
         return []
     accepts_input = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)

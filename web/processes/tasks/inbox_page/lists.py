@@ -1,7 +1,8 @@
 """Selects the tasks of the inbox, groups them by urgency, and finds the subject of each.
 
-If a search finds nothing, its text is tried as an office's abbreviation, as a stage of the process, and split into
-shorter words.
+A subject is the plan or case that a task is about. A task "came late" if it was already overdue when it arrived. If a
+search finds nothing, its text is tried as an office's abbreviation, as a stage of the process, and split into shorter
+words.
 """
 
 from __future__ import annotations
@@ -79,6 +80,7 @@ class SearchInterpretation(NamedTuple):
     """One interpretation of a search text."""
 
     text: str
+    # The people, positions and steps that each search word matches.
     named: tuple[Named, ...]
     stages: tuple[str, ...] = ()  # The names of the stages whose tasks are searched for.
 
@@ -114,6 +116,7 @@ def _stages_matching(word: str) -> dict[str, str]:
 
 
 def _with_steps(term: Named, stage_codes: dict[str, str]) -> Named:
+    """Return a search term that also matches the steps of these stages."""
     return replace(
         term, steps=frozenset("/".join(step) for step, code in stages().items() if code in stage_codes.values())
     )
@@ -127,6 +130,7 @@ class InboxCriteria:
     text: str
     process: str
     due: Urgency | None
+    # The pagination cursor.
     after: str | None
     open_choice: bool = False  # The URL names no list, so a search opens the first list with a match.
 
@@ -166,12 +170,13 @@ class InboxRow(NamedTuple):
 
     task: Task
     subject: TaskSubject | None
+    # The working days until or since the due date.
     working_days: int | None
     arrived_at: dt.datetime
     holder: str = ""  # Who has the task.
     is_hidden: bool = False  # The assignee is hidden from the reader.
     decided: str = ""  # The decision that a body has recorded in the task.
-    case_number: str = ""  # The case number.
+    case_number: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,8 @@
-"""Opinions that planners can answer while the plan has no task because it waits for the closing date."""
+"""Lists the consultation rounds whose opinions planners can already answer.
+
+In a round, organisations and the public comment on a draft plan. The plan has no task until the comment period closes,
+so the inbox lists these rounds separately.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ class OpenConsultation(NamedTuple):
 def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
     """Return the rounds of a planner's unit that have unanswered opinions, but no answering task yet."""
     unit = user.capacity.unit if user.capacity else ""
+    # Only a user whose current position writes the unit's plan sees the list.
     if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in PlanLevel):
         return []
     query = (

@@ -1,4 +1,7 @@
-"""Lists optional work in the inbox of its assignees, or of administrators if the diagram names none."""
+"""Lists optional work in the inbox of its assignees, or of administrators if the diagram names none.
+
+Optional work means the steps of a BPMN ad-hoc sub-process, which start only when a user chooses them.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ class OptionalWorkRow:
     instance_id: str
     about: str
     choice: AdHocChoice
+    # The number of the latest audit entry, with which a repeated submission counts once.
     seen: str
 
 

@@ -1,4 +1,7 @@
-"""Finds the position in which a person with several positions can do a task."""
+"""Finds the position in which a person with several positions can do a task.
+
+A `Capacity` is one of a user's positions. They work in one at a time (`user.capacity`) and can switch.
+"""
 
 from __future__ import annotations
 

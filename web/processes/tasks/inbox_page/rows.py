@@ -28,6 +28,7 @@ class RowContent(NamedTuple):
     address: str
     name: str
     about: str
+    # Whether the task is shown in the pane beside the list.
     is_open: bool
     when: str
     """When the task was completed, or how long it has waited."""
@@ -35,6 +36,7 @@ class RowContent(NamedTuple):
     why: str = ""
     """The URL of the due date's explanation, or empty if there is no due date."""
     holder: str = ""
+    # The decision that a committee has recorded in the task.
     decided: str = ""
     is_claimed: bool = False  # by the reader
 
@@ -86,5 +88,6 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
 
 @lru_cache(maxsize=4_096)  # about five megabytes: the last eighty pages
 def _render_cached(_language: str, row: RowContent) -> str:
+    """Render a row. `_language` is only part of the cache key."""
     markup: str = get_template_attribute("tasks/_row.html", "row")(row)
     return markup

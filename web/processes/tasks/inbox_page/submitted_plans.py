@@ -38,6 +38,7 @@ def find_submitted_plans(read: Reading, user: SignedIn) -> list[SubmittedPlan]:
     National users and invited offices have none, so no query is made for them.
     """
     visibility = visibility_of_user(user)
+    # `home` is the user's province or cluster, and `upward` is false for an office that is only invited.
     if not visibility.home or visibility.is_national or not visibility.upward:
         return []
     return [

@@ -1,4 +1,7 @@
-"""Adapts the forms of the steps up to a plan's signature.
+"""Adapts the forms of the steps that hand a plan on, up to its signature.
+
+A form may gain a field that asks why required files are missing, an explanation of how the signed plan is dispatched,
+or a hint.
 
 This is done when a form is read, because running instances keep their stored forms.
 """
@@ -35,6 +38,7 @@ def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: boo
         # A page can show the question after a refusal, but a script that does not know the field cannot.
         can_answer = for_page or f"v:{OMISSION_REASON}" in request.form
         return _with_omission_reason(read, task, schema) if can_answer else schema
+    # An installation that serves only one unit has to dispatch the plan to the national level.
     if task.element_id in SIGNINGS and served_unit_code(read.session) != NATION:
         return _with_dispatch(schema, dispatch_instruction(task.due_at))
     if step == AMENDING:
@@ -67,6 +71,7 @@ def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> Form
         edition = find_edition(read.session, document, last_submitted_number(read.session, document) or 0)
     else:
         edition = last_edition(read.session, document)
+    # The field is hidden for answers with which the plan does not go on to the signer.
     if task.element_id == COMMITTEE:
         avoids_signer = f'outcome = "{DecisionOutcome.RETURN}" or outcome = "{DecisionOutcome.DEFER}"'
     else:

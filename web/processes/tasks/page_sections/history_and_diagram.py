@@ -1,6 +1,8 @@
 """The history and the diagram of a task's process instance, which are read only when somebody opens them.
 
-Steps that began or ended in parallel for many offices share one line of the history.
+Steps that began or ended in parallel for many offices share one line of the history. The national review (`REVIEW`) is
+a single instance for many plans, with one screening task for each. A partner is a consulted organisation, which must
+not learn who gave other opinions. A capacity is the position in which a person acted.
 """
 
 from __future__ import annotations
@@ -98,15 +100,19 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     )
     task_ids = {str(entry.details["task"]) for entry in shown_entries if "task" in entry.details}
     mentioned_tasks = read.tasks.named(task_ids).values()
-    hidden = {task.id for task in mentioned_tasks if is_partner and is_anothers_opinion(task)}
-    offered = {task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden}
+    hidden_task_ids = {task.id for task in mentioned_tasks if is_partner and is_anothers_opinion(task)}
+    candidate_groups_by_task = {
+        task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden_task_ids
+    }
     # One review instance covers many plans, so the task's name is shown instead of the step's.
     review_task_names = {task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW}
     entry_groups = [
         list(group)
         for _same, group in groupby(shown_entries, key=lambda entry: _grouping_key(entry, review_task_names))
     ]
-    titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
+    titles = directory().group_titles(
+        read.session, {group for groups in candidate_groups_by_task.values() for group in groups}
+    )
     capacities = {
         capacity: directory().capacity_title(read.session, capacity)
         for capacity in {entry.capacity for entry in shown_entries}
@@ -119,11 +125,15 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     for group in entry_groups:
         entry = group[0]
         group_task_ids = [str(member.details.get("task")) for member in reversed(group)]
-        positions = list(dict.fromkeys(position for task_id in group_task_ids for position in offered.get(task_id, ())))
+        positions = list(
+            dict.fromkeys(
+                position for task_id in group_task_ids for position in candidate_groups_by_task.get(task_id, ())
+            )
+        )
         if split_capacity(entry.capacity)[0] in positions or entry.kind == _ASSIGNED:
             positions = []  # The position is already shown beside the actor, or the line names people.
         step = names.get(entry.element_id or "", "")
-        is_hidden = group_task_ids[0] in hidden
+        is_hidden = group_task_ids[0] in hidden_task_ids
         message, message_comment = _describe_message(read, entry)
         subject_parts = [
             message or review_task_names.get(group_task_ids[0], step),
@@ -132,16 +142,17 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
             "" if is_hidden else _describe_reassignment(entry, people),
             ", ".join(abbreviate_positions(positions, titles)),
         ]
-        is_recall = _is_system_repair(entry)
+        is_system_repair = _is_system_repair(entry)
         action = skipped.get((entry.instance_id, entry.seq)) or labels.history_entry_label(entry.kind, entry.actor)
         actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
+        # For work that was done on paper and entered later, the record's origin replaces the actor.
         if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
             actor_parts = [staff_provenance(read, paper_ids[group_task_ids[0]])]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind in {"task_cancelled", _ASSIGNED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
         )
-        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or message_comment)
+        comment = str(entry.details.get("reason" if is_system_repair or has_reason else "comment") or message_comment)
         lines.append(
             HistoryLine(
                 at=entry.at,

@@ -1,4 +1,4 @@
-"""Names the meeting whose minutes an edition lacks."""
+"""Names the meeting whose minutes are missing from the files of an edition (a numbered version of a plan)."""
 
 from __future__ import annotations
 

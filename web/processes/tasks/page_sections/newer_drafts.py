@@ -1,4 +1,8 @@
-"""Warns a user once, before they decide on an edition, that a newer draft exists."""
+"""Warns a user once, before they decide on an edition, that a newer draft exists.
+
+An edition is a numbered version of a plan, and a draft is an edition that has not been submitted. Each task page
+submits an edition mark: space-separated tokens that record which editions and warnings it showed.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,9 @@ from workflows.plans.models import Document, Edition
 class NewerDraft:
     """A draft that stays unsubmitted when an older edition is submitted."""
 
+    # The draft's edition number.
     number: int
+    # The number of the older edition.
     edition: int
     is_chosen: bool = False  # The submitter chose the older edition.
     holds: str = ""  # The names of the files required for signing that the draft has and the edition lacks.

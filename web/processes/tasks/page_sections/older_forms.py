@@ -1,4 +1,8 @@
-"""Applies the current safeguards to older forms, because an instance keeps the forms it started with."""
+"""Applies the current safeguards to older forms, because an instance keeps the forms it started with.
+
+The safeguards come from the shipped form, which is the one in the present release. They limit dates, and stop the
+minutes of a consultation from being prefilled with the planned date and time.
+"""
 
 from __future__ import annotations
 

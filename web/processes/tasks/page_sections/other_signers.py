@@ -1,4 +1,8 @@
-"""Explains to an author, who may not sign their own work, who else can sign or what to do instead."""
+"""Explains to an author, who may not sign their own work, who else can sign or what to do instead.
+
+A user can hold several positions (`capacities`), for example as a planner and as the governor's substitute. `OwnWork`
+is the error for an attempt to sign a plan that one has written.
+"""
 
 from __future__ import annotations
 

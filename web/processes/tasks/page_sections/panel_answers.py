@@ -49,5 +49,6 @@ def without_others_comments(
             reason = entry.details.get(_COMMENT) if "outcome" in entry.details else None
             unchanged = (name for name in text_names & answers.keys() if answers[name] == variables[name])
             excluded |= {name for name in unchanged if name == _COMMENT or answers[name] == reason}
+        # Entries are newest first, and only the latest step that wrote a name counts.
         text_names -= answers.keys()
     return {name: value for name, value in variables.items() if name not in excluded}

@@ -1,4 +1,7 @@
-"""Shows a body the decisions that it recorded in a completed task, and which it can still correct."""
+"""Shows a body (a committee or other authority) the decisions that it recorded in a completed task.
+
+Each correction adds a version of the decision.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Checks what a task's edition still needs before it can be submitted or signed."""
+"""Checks what a task's edition (a numbered version of a plan) still needs before it is submitted or signed.
+
+Each step demands certain kinds of files (`FileRole`). A `Demand.REQUIRED` file blocks the step, while a `Demand.REASON`
+file may be omitted with a reason. A `Concern` is one warning on the task page.
+"""
 
 from __future__ import annotations
 
@@ -63,6 +67,7 @@ def check_task_edition(read: Reading, task: Task, form: BoundForm | None) -> Edi
     choice = edition_choice(form)
     reason = _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
+    # For the committee's resolution on an action plan, the edition is the one on which the task decides.
     if (task.process_id, task.element_id) == RESOLVING:
         chosen = str(editions_for_task(read.session, task).get(task.business_key or ""))
     concerns, needs_reason = _edition_concerns(read, task, chosen, form)
@@ -180,6 +185,7 @@ def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -
     missing = missing_at(read.session, step, document, last_edition(read.session, document) if is_unchosen else edition)
     concerns = []
     reason_error = None
+    # The signer need not give a reason for missing files if an earlier step has given one.
     accepts_carried_reason = step.element_id == SIGNING and Demand.REQUIRED not in missing.values()
     if accepts_carried_reason and edition and carried_reason(read.session, document, edition):
         missing = {}  # The edition's own concerns quote the reason.
@@ -234,6 +240,7 @@ def _newer_draft_warning(read: Reading, document: Document, edition: Edition) ->
 
 
 def _duplicate_files_concern(read: Reading, edition: Edition) -> Concern:
+    """Return the concern about duplicate file names or several plan documents. Its text is empty if there are none."""
     if names := duplicate_file_names(read.session, edition):
         return Concern(Severity.BLOCKING, describe_duplicate_files(names), code="doubles")
     is_draft = edition.state == EditionState.DRAFT

@@ -1,4 +1,7 @@
-"""Requires an explicit yes or no to the question whether the substance of a plan has changed."""
+"""Requires an explicit yes or no to the question whether the substance of a plan has changed.
+
+A plan whose substance has changed must go through consultation again.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Explains why a task was withdrawn: the reason given, or else the event that made it unnecessary."""
+"""Explains why a task was withdrawn: the reason given, or else the event that made it unnecessary.
+
+The cause is inferred from the audit entries around the cancellation. Entries with the same timestamp belong to the same
+action.
+"""
 
 from __future__ import annotations
 
