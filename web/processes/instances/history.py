@@ -171,9 +171,8 @@ def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow
     is_plain = "task" in entry.details and not any(entry.details.get(name) for name in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)
     title = f"{text}: {subject}" if subject else text
-    if (
-        entry.kind not in _MANUAL_ACTION_DESCRIBERS
-    ):  # a repair's title quotes what an administrator typed, such as its basis
+    # A repair's title is not shortened, because it quotes what an administrator typed, such as its legal basis.
+    if entry.kind not in _MANUAL_ACTION_DESCRIBERS:
         title = excerpt.text(title)
     outcome = excerpt.text(lookups.describe_skip(entry) or labels.outcome_word(entry.details, step))
     comment = "" if has_internal_reason else str(entry.details.get("comment") or entry.details.get("reason") or "")

@@ -268,11 +268,9 @@ def _describe_message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
         if number := text(review, "circular"):
             parts.append(_("announced by circular %(number)s", number=number))
         return " · ".join(parts), text(review, "comment")
-    return (
-        _("Input received from %(name)s province", name=translated(text(cluster_input, "name")))
-        if cluster_input
-        else ""
-    ), ""
+    if cluster_input:
+        return _("Input received from %(name)s province", name=translated(text(cluster_input, "name"))), ""
+    return "", ""
 
 
 def _is_system_repair(entry: HistoryEntry) -> bool:

@@ -209,9 +209,8 @@ def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -
             files_note = _describe_files_needed_later(step, needed_later, document.level)
             message = f"{files_note} {minutes_advice(needed_later, document.plan_key, edition.number)}"
             concerns.append(Concern(Severity.WARNING, message, code="missing-later"))
-    return [
-        concern for concern in concerns if concern.text
-    ], reason_error is not None or Demand.REASON in missing.values()
+    needs_reason = reason_error is not None or Demand.REASON in missing.values()
+    return [concern for concern in concerns if concern.text], needs_reason
 
 
 def _describe_files_needed_later(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
