@@ -1,4 +1,8 @@
-"""Declares the handlers, listeners, commands and jobs that the participation area adds to the engine."""
+"""Declares the handlers, listeners, commands and jobs that participation adds to the engine.
+
+An area is a feature package that plugs into the planning application. The number in `Ordered` sorts an entry among
+those of all areas. A binding connects a process to its database record, and an inverse undoes a handler.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Merges a duplicate office into a target office.
 
-Sealed editions, invitations and past replies keep their wording.
+The target takes over the duplicate's statistical measures, partnership commitments, committee seats and survey links.
+Submitted editions, invitations and past replies keep the old name.
 """
 
 from __future__ import annotations
@@ -40,6 +41,8 @@ def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[s
     """
     positions = select(Position.code).where(Position.unit == Unit.code).correlate(Unit)
     has_staff = positions.join(PositionAppointment).exists() | positions.join(ActingOrder).exists()
+    # `added_for` is the unit that added the office to its register. `owes_data` marks an office that must supply data
+    # for the plan.
     is_own_entry = (Profile.added_for != "") & ~has_staff & ~Unit.owes_data
     offices = (
         select(Unit.code, Unit.name_th)

@@ -1,4 +1,8 @@
-"""Builds a meeting's agenda and queues its pack, which is one PDF of the meeting's documents."""
+"""Builds a meeting's agenda and queues its pack, which is one PDF of the meeting's documents.
+
+A pending item is anything that awaits the committee's decision. An agenda item stores that item's key as `source`, and
+the version of the documents that the committee is given as `shown`.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +80,8 @@ def add_free_item(
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
     """Remove an item from the agenda, unless its resolution has completed a task.
 
-    `seen` is the item's `notes_mark` when the user loaded the page. The removal is refused if it has changed since.
+    `seen` is the hash of the item's notes when the user loaded the page. The removal is refused if the hash has changed
+    since.
     """
     meeting = writable_meeting(uow, meeting_id, *OPEN)
     if (item := item_of(meeting, item_id)).outcome and not item.source.startswith(FREE):

@@ -1,4 +1,8 @@
-"""Plans, calls, postpones, cancels and closes meetings. The process `committee-meeting` decides their order."""
+"""Plans, calls, postpones, cancels and closes committee meetings.
+
+The process `committee-meeting` decides the order of these steps. To call a meeting is to issue its notice to the
+members, together with the pack, which is one PDF of the meeting's documents.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ from workflows.plans.rules.meeting_numbers import meeting_number
 from workflows.processes.contracts import Action
 
 _DAYS_FOR_MINUTES: Final = 10  # working days
+# A serial number and a Buddhist year, such as 3/2570, optionally after the word for "special".
 _NUMBER: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
 
 
@@ -89,6 +94,7 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
         validate_text(schedule.reason, "reason", required=True)
         meeting.postponed_from = meeting.day
         meeting.called_on = day_of(uow.now)
+        # Seat 0 means that no attendance has been recorded.
         meeting.chair = 0
         for member in meeting.members:
             member.presence = Presence.ABSENT

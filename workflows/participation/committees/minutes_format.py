@@ -1,6 +1,7 @@
 """Decides which digits and edition codes a meeting's minutes use.
 
-Final minutes keep the format in which they were signed.
+Final minutes keep the format in which they were signed. Digits are Thai or Arabic. An edition code is the short code
+that is printed on a sealed (read-only) edition of a plan to identify it.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ class MinutesFormat:
 
 def format_of(session: Session, meeting: Meeting) -> MinutesFormat:
     """Return the stored format of final minutes, or the current format of a draft."""
+    # Only final minutes have a hash.
     if not meeting.sha256:
         return current_format(session, meeting)
     return load_payload(meeting.minutes_format, MinutesFormat) if meeting.minutes_format else MinutesFormat()

@@ -20,6 +20,7 @@ class MeetingStage(StrEnum):
     """The stage that a meeting has reached. Only the actions of its process change the stage."""
 
     DRAFT = "draft"
+    # the notice has been issued
     CALLED = "called"
     SIGNING = "signing"
     SIGNED = "signed"
@@ -73,6 +74,7 @@ class Committee(Base):
     __tablename__ = "committee"
 
     unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code), primary_key=True)
+    # the serialised `Rules`
     settings: Mapped[Txt]
 
     seats: Mapped[list[Seat]] = relationship(order_by=Seat.id, cascade="all, delete-orphan")
@@ -115,7 +117,7 @@ class AgendaItem(Base):
     meeting_id: Mapped[Ref] = mapped_column(ForeignKey("committee_meeting.id"), index=True)
     section: Mapped[int] = mapped_column(default=AgendaSection.DECISION.value)
     position: Mapped[int]
-    source: Mapped[Txt] = mapped_column(index=True)  # the key of its `Matter`
+    source: Mapped[Txt] = mapped_column(index=True)  # the key of its `PendingItem`
     title: Mapped[Txt]
     summary: Mapped[Txt]
     shown: Mapped[Txt]  # identifies the edition or figures presented to the committee
@@ -124,7 +126,9 @@ class AgendaItem(Base):
     dissent: Mapped[Txt] = mapped_column(default="")
     recusals: Mapped[Txt] = mapped_column(default="")  # seat numbers, separated by spaces
     chair: Mapped[int] = mapped_column(default=0)  # a seat number, or 0 for the meeting's chair
+    # such as "approve"; empty until the item is resolved
     outcome: Mapped[Txt] = mapped_column(default="")
+    # the serialised `Resolution`, or empty
     result: Mapped[Txt] = mapped_column(default="")
 
     @property
@@ -162,6 +166,7 @@ class Meeting(Base):
     place: Mapped[Txt]
     reason: Mapped[Txt]  # for short notice, postponement or cancellation
     stage: Mapped[Txt]
+    # the serialised `Rules`
     settings: Mapped[Txt]
     instance_id: Mapped[Txt] = mapped_column(index=True)
     called_on: Mapped[Day | None]
@@ -225,11 +230,12 @@ class Meeting(Base):
 
 
 class Pack(Base):
-    """The latest PDF pack of a meeting."""
+    """The latest pack of a meeting, which is one PDF of the documents for its members."""
 
     __tablename__ = "committee_pack"
 
     meeting_id: Mapped[Ref] = mapped_column(ForeignKey(Meeting.id), primary_key=True)
+    # the hash of the agenda from which the pack was built
     agenda_mark: Mapped[Txt]
     omitted: Mapped[Txt]  # the names of files that must be sent separately, one per line
     made_at: Mapped[Moment]

@@ -76,6 +76,7 @@ class PendingItem:
     task: Task | None = None
     fields: Mapping[str, Component] = field(default_factory=dict)  # of the task's decision form, by key
     change: ProjectChange | None = None
+    # the unit and years of an evaluation
     scope: EvaluationScope | None = None
     section: int = AgendaSection.DECISION.value
     is_ready: bool = True  # false for an evaluation in which nobody has written yet
@@ -254,6 +255,7 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     yield f"เหตุผล: {proposal.reason}"
     for project in proposal.projects:
         yield from _describe_differences(project)
+    # The key None holds the money that is returned from projects (positive) or reused (negative).
     if balance := proposal.amounts[None]:
         yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {format_thai_baht(abs(balance))}"
     if proposal.leftover:
@@ -261,6 +263,7 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     if compensation := proposal.compensation:
         amount = format_thai_baht(compensation.amount)
         yield f"ชดเชยงบประมาณปี {compensation.fiscal_year} ที่พับไป: {compensation.name} {amount}"
+    # Y2 projects are the ranked reserve for money that becomes free.
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
     if opinion := decisions_of(session, change.id).get(ProjectChangeStep.OPINION):

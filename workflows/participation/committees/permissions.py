@@ -44,7 +44,7 @@ def signer_of(read: UnitOfWork, unit: str) -> str:
 
 
 def readable_pack(session: Session, meeting: Meeting, access: ParticipationAccess) -> Pack | None:
-    """Return a meeting's pack, but only to the unit's own staff.
+    """Return a meeting's pack (the PDF of its documents), but only to the unit's own staff.
 
     The pack contains drafts that the staff of higher units may not read.
     """

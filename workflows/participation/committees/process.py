@@ -1,4 +1,8 @@
-"""The actions and requirements of the process `committee-meeting`. A meeting's stage follows from the actions."""
+"""Connects the process `committee-meeting` to the `Meeting` record.
+
+`CONTRACT` names the actions (call, hold and sign) and the order that any edited diagram must keep. `MEETING` updates
+the meeting's stage when the task of an action is opened or completed.
+"""
 
 from __future__ import annotations
 
@@ -76,6 +80,7 @@ def _convene(_acting: ActorContext, meeting: Meeting, _event: engine.events.Task
 
 
 def _submit_minutes(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
+    # The chair is set when attendance is recorded.
     if not meeting.chair:
         raise NotHeld
     meeting.stage = MeetingStage.SIGNING
@@ -123,6 +128,7 @@ def _missing_action(_session: Session, meeting: Meeting, action: Action) -> Acti
 
 
 def _reopen(meeting: Meeting, stage: MeetingStage) -> None:
+    """Move the meeting to a stage before the final minutes, and clear any signature."""
     meeting.stage = stage
     meeting.signed_by = ""
     meeting.signed_at = None
@@ -144,6 +150,7 @@ MEETING: Final[Binding[Meeting]] = Binding(
         CALL: ActionEffects(opened=_prepare, completed=_issue_notice),
         HOLD: ActionEffects(opened=_convene, completed=_submit_minutes),
         SIGN: ActionEffects(opened=_await_signature, completed=_sign),
+        # None stands for any step that an administrator added to the diagram.
         None: ActionEffects(undone=_undo_custom_step),
     },
     lock=lambda acting, meeting: lock_meeting(acting.session, meeting),

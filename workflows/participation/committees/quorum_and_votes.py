@@ -23,6 +23,7 @@ class Presence(StrEnum):
     PRESENT = "present"
     REPRESENTED = "represented"
     ABSENT = "absent"
+    # left before the end of the meeting
     LEFT = "left"
 
 
@@ -32,9 +33,13 @@ class Rules:
 
     share: Share = Share.HALF
     notice_days: int = 3
+    # whether a member's representative counts as present
     representatives_count: bool = True
+    # whether recused members are left out of the total for the quorum
     recusal_lowers_total: bool = True
+    # whether the chair may break a tie
     casting_vote: bool = True
+    # whether the secretary signs the minutes in place of the chair
     secretary_signs: bool = False
 
 

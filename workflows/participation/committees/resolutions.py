@@ -1,4 +1,10 @@
-"""Records attendance, recusals and resolutions. A resolution completes the task that waits for it."""
+"""Records a committee meeting's attendance, recusals and resolutions.
+
+A resolution completes the task that waits for it. Members are identified by seat numbers, which start at 1.
+
+A `seen` parameter is the hash of the data when the user loaded the page. If the data has changed since, the command
+raises `PageOutdated`.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +44,7 @@ class Notes:
     discussion: str = ""
     dissent: str = ""
     recused: Collection[int] = ()
+    # the seat that chairs this item, or 0 for the meeting's chair
     chair: int = 0
 
 
@@ -149,6 +156,8 @@ def resolve(
     item.result = dump_payload(resolution)
     item.chair = item.chair or meeting.chair
     if task and pending_item.fields:
+        # `item.shown` identifies the editions that the committee saw. `capacity` is the position in which the user
+        # acts.
         ensure_shown_editions_unchanged(
             uow.session, task, parse_shown_editions(item.shown), capacity=uow.actor.capacity
         )

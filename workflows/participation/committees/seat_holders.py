@@ -1,4 +1,7 @@
-"""Links a committee's seats to the registers, and names their holders on a given day."""
+"""Looks up who holds each seat of a committee on a given day.
+
+A seat can refer to a post, which is a position in the staff register or an organisation in the stakeholder register.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Sets up a committee's seats and rules."""
+"""Sets up a committee's seats and rules, and copies them to its meetings.
+
+A seat has a title (a position) and a holder (a person). Each meeting keeps its own copy of the seats as members,
+numbered from 1. A `chair` is such a number, or 0 if none is recorded.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +31,11 @@ MAX_SEATS: Final = 200
 MAX_LINE: Final = 300
 MAX_NOTICE_DAYS: Final = 60
 _NUMBERING: Final = re.compile(r"^(\(?\d+(\.\d+)*([.)]|\s|$)|[-•])\s*")
+# A role at the end of a cell: chair, deputy chair, member, secretary or assistant secretary.
 _COMMITTEE_ROLE: Final = re.compile(
     r"(^|\s)(เป็น)?((รอง)?ประธาน(กรรมการ)?|กรรมการ( ?(และ|/) ?(ผู้ช่วย)?เลขานุการ)?|(ผู้ช่วย)?เลขานุการ)$"
 )
+# A title before a person's name. Job titles that begin like "Mr", such as district chief, are excluded.
 _NAME_PREFIX: Final = re.compile(
     r"นาย(?!อำเภอ|ด่าน|แพทย์สาธารณสุข|ก(องค์|เทศ|สมาคม|สภา|เมือง|เหล่า| ?อบ))|นาง|น\.ส\.|ดร\.|ว่าที่"
 )
@@ -69,7 +75,7 @@ def save_committee(
 ) -> None:
     """Replace the seats and rules of a committee, and of its open meetings that have no resolution.
 
-    `seen` is the committee's `mark` when the user loaded the page.
+    `seen` is the hash of the seats and rules when the user loaded the page.
     """
     access_of(uow).require_write(unit)
     if not MIN_SEATS <= len(seats) <= MAX_SEATS:

@@ -33,7 +33,11 @@ def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
     """Return the earliest open meeting that can still take up a task."""
     has_task_on_agenda = Meeting.items.any(AgendaItem.source == TASK + task_id)
     query = select(Meeting).where(
-        Meeting.unit == unit, Meeting.stage.in_(OPEN), Meeting.correction == "", ~has_task_on_agenda
+        # A meeting with a `correction` is open only because its minutes were returned.
+        Meeting.unit == unit,
+        Meeting.stage.in_(OPEN),
+        Meeting.correction == "",
+        ~has_task_on_agenda,
     )
     return session.scalar(query.order_by(Meeting.day, Meeting.id).limit(1))
 

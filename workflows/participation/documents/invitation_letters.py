@@ -23,6 +23,7 @@ from workflows.plans.queries.letters import invitation_of, invitation_signed_in
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The label of the addressee's line ("To").
 _TO: Final = "เรียน"
 _ONLINE_NOTE: Final = "สแกนเพื่อตอบรับ แจ้งชื่อผู้แทน อ่านร่างแผน และให้ความเห็น "
 _CHECK_IN_NOTE: Final = "โปรดแสดงรหัสนี้เมื่อลงทะเบียนเข้าประชุม รหัสนี้ใช้เฉพาะท่านหรือผู้แทนของท่าน"
@@ -48,7 +49,7 @@ class MasterLetter:
         note = mark_word_boundaries(_ONLINE_NOTE + _CHECK_IN_NOTE if online else _CHECK_IN_NOTE)
         to_label = mark_word_boundaries(_TO)
         copies = []
-        for recipient, address in recipients:
+        for recipient, qr_content in recipients:
             name = mark_word_boundaries(recipient, places=True)
             personal_blocks = [
                 replace(block, text=name) if isinstance(block, LetterBlock) and block.label == to_label else block
@@ -59,8 +60,8 @@ class MasterLetter:
                     "blocks": personal_blocks,
                     "name": name,
                     "note": note,
-                    "address": address,
-                    "qr": list(qr_code(address)),
+                    "address": qr_content,
+                    "qr": list(qr_code(qr_content)),
                 }
             )
         return as_pdf_copies(self.letter, copies, self.style)

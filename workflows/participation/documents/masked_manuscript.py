@@ -1,4 +1,4 @@
-"""Masks the manuscript of a plan book by the rules of the public site."""
+"""Removes personal data from a plan book's manuscript (its print data) for the public site."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Builds the table of a round's answers, which the PDF, the spreadsheet and the plan book's annex share."""
+"""Builds the table of answers to the opinions of a consultation round.
+
+The PDF, the spreadsheet and the plan book's annex share it. An effect is a change to the plan that an answer promised,
+and its proof shows the changed lines. An effect is lost if a later edition no longer contains it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Prints a public book for every approved plan, and reprints it when the public content changes."""
+"""Prints a public book for every approved plan, and reprints it when the public content changes.
+
+A public book is the whole plan as a PDF without personal data. Its `PublicBook` row is also the print job: a worker
+leases the row, and `stamp` identifies the version to print.
+"""
 
 from __future__ import annotations
 
@@ -125,7 +129,11 @@ class PublicBookPrinter(LeasedRunner):
 
 
 def _version_stamps(session: Session, *conditions: ColumnElement[bool]) -> dict[int, str]:
-    """Return a stamp for each approved plan, which changes whenever its book's public content may change."""
+    """Return a stamp for each approved plan, which changes whenever its book's public content may change.
+
+    The stamp combines the plan's state, its last decision, the last withholding of a file from the public, and the
+    latest release of each data catalogue that the plan can use.
+    """
     newest = select(Release.catalogue, func.max(Release.id)).group_by(Release.catalogue)
     releases = {row[0]: row[1] for row in session.execute(newest)}
     decision = select(func.max(Decision.id)).where(Decision.document_id == Document.id).scalar_subquery()

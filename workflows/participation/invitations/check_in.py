@@ -1,4 +1,8 @@
-"""Records who has arrived at a consultation meeting. Several check-in desks can work at once."""
+"""Records who has arrived at a consultation meeting. Several check-in desks can work at once.
+
+Staff scan the code on an invitation, or copy the signed attendance list afterwards. A walk-in is a person who comes
+without an invitation.
+"""
 
 from __future__ import annotations
 
@@ -115,6 +119,7 @@ def remove_walk_in(uow: UnitOfWork, round_: Round, walk_in_id: int) -> None:
 
 
 def _parse_number_ranges(text: str, last: int) -> set[int]:
+    """Parse text such as "1-5, 8" into numbers between 1 and `last`."""
     numbers: set[int] = set()
     for part in set(re.sub(" ?(?:[-–—]|ถึง) ?", "-", canonical(text)).replace(",", " ").split()):
         match = re.fullmatch("([0-9]{1,5})(?:-([0-9]{1,5}))?", part)

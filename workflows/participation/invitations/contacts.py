@@ -37,7 +37,10 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
 def settle_email(
     session: Session, invitation_id: int, lease: dt.datetime, *, sent: dt.datetime | None, retry: dt.datetime | None
 ) -> None:
-    """Store the result of an attempt, unless staff have changed the address or the link meanwhile."""
+    """Store the result of an attempt, unless staff have changed the address or the link meanwhile.
+
+    `lease` is the time until which `lease_email` reserved the email.
+    """
     leased = update(InviteeContact).filter_by(invitation_id=invitation_id, send_at=lease)
     session.execute(leased.values(sent_at=sent, send_at=retry))
 

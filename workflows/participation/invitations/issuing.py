@@ -1,4 +1,8 @@
-"""Issues, emails, revokes and replaces the links of a consultation's invitees."""
+"""Issues, emails, revokes and replaces the personal links of a consultation's invitees.
+
+With the link, an invitee can reply, comment on the draft plan and check in without an account. A walk-in is a person
+who came to the meeting without an invitation.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     session.add_all(new_links)
     session.flush()
     day = round_.consultation.meeting_date
+    # A round with a `paper_id` was held outside the application and recorded afterwards.
     is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
     emails: dict[str, str] = {}
     if is_ahead:

@@ -86,13 +86,14 @@ def list_invitees(session: Session, round_id: int, search: str = "") -> list[Inv
     """Return the invitees in the order of the signed list. Each word of `search` must be in one of their names."""
     matches = [InviteeRecords(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
     for word in search.split():
-        # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
-        short, dot, rest = word.rpartition(".")
-        whole = name_key(word)
-        parts = (name_key(short + dot), name_key(rest))
+        # Match an abbreviation and the text after it separately, so that รพ.ปัว (Pua Hospital) also finds its full
+        # name, โรงพยาบาลสมเด็จพระยุพราชปัว.
+        abbreviation, dot, remainder = word.rpartition(".")
+        word_key = name_key(word)
+        parts = (name_key(abbreviation + dot), name_key(remainder))
         keys = ((invitee, name_key(f"{invitee.invitation.name} {invitee.representative}")) for invitee in matches)
         matches = [
-            invitee for invitee, key in keys if word in key or whole in key or all(part in key for part in parts)
+            invitee for invitee, key in keys if word in key or word_key in key or all(part in key for part in parts)
         ]
     return matches
 

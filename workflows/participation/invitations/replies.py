@@ -94,6 +94,7 @@ def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: s
     subject = validate_name(subject, "subject") if subject.strip() else ""
     idempotency_key = _idempotency_prefix(invitee) + digest_of(f"{subject} {text}")
     earlier_comments = comments_of(session, invitee)
+    # `once` is the column that stores an opinion's idempotency key.
     if any(opinion.once == idempotency_key for opinion in earlier_comments):
         return
     if len(earlier_comments) >= MAX_COMMENTS:
@@ -101,6 +102,7 @@ def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: s
     new_opinion = NewOpinion(
         text=text,
         way=OpinionChannel.INVITED,
+        # The comment was given before the meeting.
         channel=BEFORE,
         given_at=now,
         sector=invitation.sector,

@@ -18,7 +18,7 @@ from workflows.plans.states import Presence, Sector
 
 
 class SectorCounts(NamedTuple):
-    """The counts of one sector. All but `list_walk_ins` count invitees."""
+    """The counts of one sector. All but `walk_ins` (attendees without an invitation) count invitees."""
 
     invited: int = 0
     replied: int = 0

@@ -1,4 +1,8 @@
-"""Records a signer's paper order to shorten a comment period. The committee's secretary enters the scan."""
+"""Records a hand-signed order to shorten a public comment period.
+
+The committee's secretary enters the scan. This is a two-person approval command: `check` validates the request, and
+`apply` carries it out once it is confirmed.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Stores the email addresses of senders who want to be notified of the answers, and queues the emails.
 
-The addresses are encrypted and stored separately from the opinions.
+The addresses are encrypted (`sealed`) and stored separately from the opinions. `mailbox` is a keyed hash of the
+address, so that a person with several opinions gets one email. `next_at` is when an email is due, and `told_at` is when
+the sender was first notified.
 """
 
 from __future__ import annotations
@@ -38,7 +40,8 @@ class DueEmail(NamedTuple):
     mailbox: str
     attempt: int
     contacts: Sequence[tuple[str, bool]]  # each encrypted contact, and whether its opinion was admitted
-    changed_at: dt.datetime | None = None  # Set if the email reports a lost or restored effect.
+    # Set if the email reports that a promised change was dropped from the plan or restored.
+    changed_at: dt.datetime | None = None
 
 
 def store_contact(session: Session, opinion: Opinion, contact: EncryptedContact, *, now: dt.datetime) -> None:
@@ -69,6 +72,7 @@ def has_contact(session: Session, opinion: Opinion) -> bool:
 
 def awaits_answer(round_: Round, opinion: Opinion) -> bool:
     """Return whether an opinion can still receive an answer."""
+    # `NEXT` marks a late opinion that waits for the next round.
     return opinion.state == OpinionState.NEXT or not (round_.is_final or opinion.state == OpinionState.WITHDRAWN)
 
 
@@ -131,6 +135,7 @@ def expired_opinion_contacts(before: dt.datetime) -> ColumnElement[bool]:
     )
     is_old = Contact.given_at < before - _MAX_WAIT
     has_news = Contact.next_at.is_not(None) & Contact.changed_at.is_not(None) & (Contact.changed_at >= before)
+    # `follows_plan` means that the sender knows that the address may be kept while the plan changes.
     is_needed = Contact.follows_plan & (can_change | has_news) & ~is_old
     return ((Contact.told_at < before) | (Contact.told_at.is_(None) & (ended | is_old))) & ~is_needed
 

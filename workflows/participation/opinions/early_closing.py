@@ -1,4 +1,8 @@
-"""The signer's order, which is the only way to end a comment period before its advertised date."""
+"""Ends a public comment period before its advertised date, which requires an official order.
+
+The order comes from the plan's signer, who is the governor or the head of the cluster. The signer gives it online, or
+signs it by hand (a wet signature) for staff to record.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,10 @@ class ClosingOrder:
 
 
 def may_order(read: UnitOfWork, document: Document, actor: Actor) -> bool:
-    """Return whether the actor signs for the plan's unit in their current capacity. The system actor never does."""
+    """Return whether the position in which the actor works signs for the plan's unit.
+
+    The system actor never does.
+    """
     return group(signer_of(document), document.unit) in Directory().groups_of(read.session, actor, read.now)
 
 

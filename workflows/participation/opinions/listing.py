@@ -1,4 +1,8 @@
-"""Queries that filter, count and paginate a round's opinions, topics and distinct texts."""
+"""Queries that filter, count and paginate a consultation round's opinions, topics and texts.
+
+A topic is a group of opinions that share one answer, and its disposition is the kind of answer. Opinions with the same
+text have the same `digest`. `round_.profile` says which personal data is masked for the reader.
+"""
 
 from __future__ import annotations
 
@@ -39,13 +43,16 @@ class OpinionFilter:
     """
 
     state: str = OpinionState.IN.value
+    # the `OpinionChannel` through which the opinion was given
     way: str = ""
     sector: str = ""
+    # a value of `SUBJECT`
     about: str = ""
     group: str = ""
     disposition: str = ""
     same: str = ""  # the digest of a text
     only: str = ""  # the ID of one opinion
+    # the search words
     q: str = ""
 
     def conditions(self, session: Session, round_: Round) -> list[ColumnElement[bool]]:
@@ -104,6 +111,7 @@ class TopicListRow(NamedTuple):
     id: int
     topic: str
     disposition: str | None
+    # the position that must answer, or empty for the drafters
     owner: str
     size: int
 

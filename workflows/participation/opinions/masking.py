@@ -1,4 +1,7 @@
-"""Decides who reads the personal numbers in opinions: only the moderators, who are the drafters of the plan."""
+"""Masks personal data in opinions, such as ID and phone numbers, according to the reader.
+
+Only the plan's drafters, who moderate the opinions, see everything. Partner organisations also see no names.
+"""
 
 from __future__ import annotations
 

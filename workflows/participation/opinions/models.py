@@ -44,19 +44,19 @@ class Contact(Base):
     given_at: Mapped[Moment]
     next_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker looks for due emails
     told_at: Mapped[Moment | None]  # when the email was sent or permanently refused
-    # The sender knows it may be kept longer.
+    # Whether the sender knows that the address may be kept to report later changes to the plan.
     follows_plan: Mapped[bool] = mapped_column(server_default=false())
     changed_at: Mapped[Moment | None]  # When an effect of its opinion was last lost or restored.
 
 
 class LossReason(Base):
-    """The reason why an edition no longer contains a published effect."""
+    """The reason why an edition no longer contains a change (effect) that a published answer promised."""
 
     __tablename__ = "opinion_loss_reason"
 
     id: Mapped[Key]
     effect_id: Mapped[Ref] = mapped_column(ForeignKey("opinion_effect.id"), index=True)  # read with its effect
-    loss: Mapped[Txt]  # `EffectStatus.loss`, so that the reason does not cover a further change
+    loss: Mapped[Txt]  # the hash of the loss, so that the reason does not cover a further change
     text: Mapped[Txt]
 
 
@@ -68,10 +68,12 @@ class OpinionHistoryEntry(Base):
     id: Mapped[Key]
     consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # its history
     group_id: Mapped[int | None] = mapped_column(BIG)  # the group may have been deleted since
+    # the kind of action, such as "sorted" or "imported"
     act: Mapped[Txt]
     count: Mapped[int]  # the number of opinions affected
     text: Mapped[Txt]
     actor: Mapped[Txt]
+    # the position in which the actor worked
     capacity: Mapped[Txt]
     at: Mapped[Moment]
 

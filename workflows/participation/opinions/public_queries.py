@@ -1,4 +1,8 @@
-"""The queries of the public site. They return only sealed editions, public rounds and released texts."""
+"""The queries with which the public site reads plans, consultation rounds and opinions.
+
+They return only sealed editions (submitted and read-only), public rounds, and opinion texts that a moderator has
+released. An external unit is a province or cluster that does not plan in this installation.
+"""
 
 from __future__ import annotations
 
@@ -127,6 +131,7 @@ class ReleasedOpinion(NamedTuple):
     """An opinion with the text that a moderator has released."""
 
     text: str
+    # the UID of the part of the plan that it concerns
     about: str | None
     at: dt.datetime
 
@@ -216,6 +221,7 @@ def skips_of(session: Session, document: Document) -> list[SkippedConsultationSt
     )
     skips = []
     for step in skipped_steps:
+        # `run` is the ID of the process instance in which the step was skipped.
         consultation = rounds.get(step.run)
         if consultation or step.element_id == CONSULTING:
             reason = step.reason if consultation and _is_public(consultation) else ""

@@ -1,4 +1,8 @@
-"""Summarises a plan's progress for the public as six stages, each with a date."""
+"""Summarises a plan's progress for the public as six stages, each with a date.
+
+The plan's process has finer stages, whose codes are strings such as "draft" and "committee". A paper record is a step
+that was done outside the application and entered afterwards.
+"""
 
 from __future__ import annotations
 
@@ -30,9 +34,11 @@ class PublicStage(IntEnum):
     ANNOUNCING = 6
 
 
+# Marks that the consultation meeting was skipped.
 FORUM: Final = "forum"
 _GATHERING: Final = {PlanLevel.PROVINCE: {"analysis", "survey"}, PlanLevel.CLUSTER: {"consolidate"}}
 _LATER: Final = ("consultation", "submission", "cabinet", "announcement")
+# For each public stage in order, the step of the cycle's schedule that gives its due date.
 _DUE_STEPS: Final = {
     PlanLevel.PROVINCE: ("survey", "draft", *_LATER),
     PlanLevel.CLUSTER: ("cluster_inputs", "cluster_draft", *_LATER),
@@ -61,6 +67,7 @@ def stage_progress_of(
     session: Session, document: Document, last_round: Consultation | None, *, now: dt.datetime
 ) -> list[StageProgress]:
     """Return a plan's six stages, or an empty list if it ended without a new edition in force."""
+    # A registered plan was made outside the application, so it has no stages.
     if document.is_registered or document.state in {DocumentState.UNCHANGED, DocumentState.REJECTED}:
         return []
     steps = select(PlanStep.stage, func.min(PlanStep.opened_at)).where(PlanStep.document_id == document.id)
@@ -105,6 +112,7 @@ def _with_paper_records(
     papers = provenance_in(session, [document.id])
     if not papers:
         return stages
+    # These stages were completed before the unit began to use the application.
     earlier = {paper.stage: paper for paper in papers.values() if paper.is_before_adoption}
     decisions = session.scalars(select(Decision).filter_by(document_id=document.id).order_by(Decision.id.desc())).all()
     signed = next(

@@ -21,21 +21,29 @@ MAX_OPINION_LENGTH: Final = 5000
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewOpinion:
-    """An opinion that is about to be stored. The columns of `Opinion` explain the fields."""
+    """An opinion that is about to be stored. The fields are named after the columns of `Opinion`."""
 
     text: str
+    # how the sender gave it
     way: OpinionChannel
+    # how it was entered, such as "site" or "list"
     channel: str
     given_at: dt.datetime
     state: OpinionState = OpinionState.IN
     sector: str = ""
     speaker: str = ""
+    # the subject as text
     on_what: str = ""
+    # the UID of the part of the plan that it concerns
     about: str | None = None
+    # the paragraph of that part, from 1
     passage: int | None = None
     area: str = ""
+    # the idempotency key
     once: str | None = None
+    # the space-separated reasons for holding it for moderation
     held_for: str = ""
+    # the label of the flood of submissions that it belongs to
     burst: str = ""
     entered_by: str | None = None
 

@@ -141,6 +141,7 @@ def record_action(
     uow: UnitOfWork, round_: Round, action: str, *, count: int, text: str = "", group_id: int | None = None
 ) -> OpinionHistoryEntry:
     """Add an action to the register's history. `text` must come from the actor, never from a sender."""
+    # `capacity` is the position in which the actor works.
     author = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     entry = OpinionHistoryEntry(
         consultation_id=round_.id, group_id=group_id, act=action, count=count, text=text, **author

@@ -1,4 +1,7 @@
-"""The issues, projects and offices that a commitment can name."""
+"""Lists what a partner's commitment can support, and the offices that can follow it up.
+
+A commitment is a promise of money or help for a project or a development issue (a theme of the plan).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Records, corrects, signs and closes agreements. A unit's planners do so, and the diagram says who signs."""
+"""Records, corrects, signs and closes a unit's agreements with partner organisations.
+
+The planners do so, and the process diagram says who signs. An agreement (`Partnership`) has commitments, which are the
+partners' promises of money or help. `AGREEMENT` connects it to its process. A `seen` parameter is the revision that the
+user's form showed, so that a stale form is refused.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Records what partners deliver. A commitment's owner and the unit's planners may do so."""
+"""Records the money or help that partners deliver on their commitments.
+
+The unit's planners may do so, and so may a commitment's owner, which is the office that follows it up.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,10 @@ def deliver(
     *,
     seen: str | None = None,
 ) -> PartnerDelivery:
-    """Record a delivery of `part` satang, or else of all that remains. `seen` is the commitment's mark."""
+    """Record a delivery of `part` satang, or else of all that remains.
+
+    `seen` is the commitment's hash when the user loaded the form.
+    """
     partnership = lock_partnership(uow, partnership_id)
     commitment = owned_commitment(partnership, commitment_id, access_of(uow))
     if not commitment.is_open or seen not in {None, commitment.mark}:

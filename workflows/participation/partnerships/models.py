@@ -60,7 +60,8 @@ class Commitment(Base):
     id: Mapped[Key]
     partnership_id: Mapped[Ref] = mapped_column(ForeignKey(Partnership.id), index=True)
     partner_code: Mapped[Txt] = mapped_column(ForeignKey(Unit.code), index=True)
-    owner_code: Mapped[Txt | None] = mapped_column(ForeignKey(Unit.code), index=True)  # None means the planners
+    # the office that follows it up, or None for the planners
+    owner_code: Mapped[Txt | None] = mapped_column(ForeignKey(Unit.code), index=True)
     description: Mapped[Txt]
     in_kind: Mapped[bool]
     amount: Mapped[Amount]  # an estimate for help in kind, or 0 without one
@@ -68,6 +69,7 @@ class Commitment(Base):
     about: Mapped[Txt] = mapped_column(index=True)  # the uid that a project has in both the plan and the budget
     about_name: Mapped[Txt]
     delivered: Mapped[Amount] = mapped_column(default=0)
+    # the day on which the promise was fulfilled
     kept_on: Mapped[Day | None]
     removed: Mapped[bool] = mapped_column(default=False)
     instance_id: Mapped[Txt] = mapped_column(index=True, default="")
@@ -141,6 +143,7 @@ class PartnershipEvent(Base):
     action: Mapped[Txt]
     detail: Mapped[Txt]
     recorded_by: Mapped[Txt]
+    # the position in which the person worked
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
 
@@ -154,6 +157,7 @@ class Offer(Base):
     id: Mapped[Key]
     unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
     key: Mapped[Txt] = mapped_column(unique=True)  # the same for a form that is sent twice
+    # the UID of the project that the sender wants to support
     about: Mapped[Txt]
     about_name: Mapped[Txt]
     organisation: Mapped[Txt]

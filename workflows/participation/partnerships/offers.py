@@ -1,4 +1,7 @@
-"""Receives offers of support from the public site, and records the planners' decisions."""
+"""Receives offers to support a project from the public site, and records the planners' decisions.
+
+An offer normally starts a process with one review task. A held offer may be spam, and has no task.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +43,10 @@ _CONTACT: Final = Reason(
 def receive(
     uow: UnitOfWork, offer: Offer, source: rate_limits.SubmissionSource, *, text_key: str, has_ticket: bool
 ) -> Offer:
-    """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox."""
+    """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox.
+
+    `has_ticket` says whether the request had a valid token from the site's form.
+    """
     session = uow.session
     session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
     if existing := session.scalar(select(Offer).filter_by(key=offer.key)):

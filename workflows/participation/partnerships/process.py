@@ -1,4 +1,9 @@
-"""The actions and requirements of the process `partnership`. An agreement's state follows from the actions."""
+"""Connects the process `partnership` to the record of an agreement with partner organisations.
+
+`CONTRACT` names the actions and the order that any edited diagram must keep. `AGREEMENT` updates the agreement's state
+when a task is opened, completed or undone. An agreement is settled when its partners have delivered everything.
+`RecordMissing` refuses a task whose data must be saved on the agreement's own page.
+"""
 
 from __future__ import annotations
 
@@ -210,6 +215,7 @@ AGREEMENT: Final[Binding[Partnership]] = Binding(
             opened=_await_signature, completed=_bring_into_force, cancelled=_stop_waiting, undone=_refuse_undo
         ),
         CLOSE: ActionEffects(completed=_close, undone=_refuse_undo),
+        # None stands for any step that the office added to the diagram.
         None: ActionEffects(completed=_log_custom_step, undone=_undo_custom_step),
     },
     ended=_end,

@@ -1,4 +1,8 @@
-"""Reads partnerships for those who may see them, and adds up what partners promised and delivered."""
+"""Reads partnerships for those who may see them, and adds up what partners promised and delivered.
+
+A commitment is one promise. Its `about` is the UID of the project or issue that it supports, its owner is the office
+that follows it up, and `kept_on` is the day on which it was fulfilled.
+"""
 
 from __future__ import annotations
 

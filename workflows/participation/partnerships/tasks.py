@@ -1,4 +1,8 @@
-"""Starts an agreement's process, and gives each open commitment a task. Their due dates drive the usual reminders."""
+"""Starts an agreement's process, and gives each open commitment a follow-up task.
+
+A commitment is a partner's promise of money or help, and `kept_on` is the day on which it was fulfilled. The tasks' due
+dates drive the usual reminders.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Checks the terms of an agreement and writes them to its rows."""
+"""Validates the terms of an agreement with partners, and writes them to the database.
+
+The terms include commitments, which are the partners' promises of money or help in kind. Amounts are in satang.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,9 @@ class Pledge:
     amount: int
     due_on: dt.date
     in_kind: bool = False
+    # the UID of the project or issue that it supports
     about: str = ""
+    # the code of the office that follows it up, or empty for the planners
     owner: str = ""
     sector: str = ""  # of a new partner
     id: int | None = None
@@ -150,6 +155,7 @@ def _write_pledge(commitment: Commitment, pledge: Pledge, names: Mapping[str, st
     if pledge.owner and pledge.owner not in owners:
         raise InvalidTerms(field="owner")
     if commitment.in_kind != pledge.in_kind:
+        # "gives" is the form field that chooses between money and help in kind.
         require_no_deliveries(commitment, "gives")
     commitment.description = checked_text(pledge.description, "description", required=True)
     write_texts(commitment, {name: checked_text(text, name) for name, text in pledge.texts.items()})

@@ -53,6 +53,7 @@ _BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.
 _COUNT: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
 _TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
 _EXTENSION: Final = re.compile(r"(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
+# The type of a local government, such as a municipality, in full or abbreviated.
 _LOCAL_TYPE: Final = re.compile(r"(?:อบต|อบจ|ท[ตมน])\.?|เทศบาล(?:ตำบล|เมือง|นคร)|องค์การบริหารส่วน(?:ตำบล|จังหวัด)")
 _GROUP: Final = re.compile(
     "(?:หัวหน้า|ผู้บริหาร|ผู้แทน)?(?:ภาค(?!ี)|ส่วนราชการ|ราชการ|หน่วยงาน|องค์กรปกครอง|รัฐวิสาหกิจ|สถาบันการศึกษา)"
@@ -167,14 +168,15 @@ class _TableRows:
         district = next(
             filter(_DISTRICT.match, map(_strip_numbering, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
         )
-        starts: list[int] = []
+        data_row_numbers: list[int] = []
+        # Whether districts contain groups, in which case a group heading keeps the current district.
         is_district_outer = False
         for cells in self._cells:
             texts = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
             name = _BULLET.sub("", self._text(cells, "name") or self._text(cells, "position"))
             role = self._interpreter.chosen_role(cells.at) or self._classify_row(cells, texts, name)
             if role is RowRole.DATA and name:
-                starts.append(cells.at.row)
+                data_row_numbers.append(cells.at.row)
                 yield self._read_line(cells, name, group, district)
             elif role is RowRole.HEADING and _DISTRICT.match(text := _strip_numbering(" ".join(texts))):
                 district = text.removeprefix("เขต")
@@ -183,13 +185,13 @@ class _TableRows:
                 group = _strip_numbering(" ".join(texts))
                 district = district if is_district_outer else ""
             elif role is RowRole.TOTAL:
-                self._check_total(cells, len(starts))
+                self._check_total(cells, len(data_row_numbers))
             elif role is not RowRole.NOTE:
                 self._findings.append(unused_row(cells.at, texts))
                 role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = role
         for column in self._columns["number"][:1]:
-            check_numbers(self._interpreter, self._table, column, starts)
+            check_numbers(self._interpreter, self._table, column, data_row_numbers)
 
     def _classify_row(self, cells: RowCells, texts: list[str], name: str) -> RowRole:
         if not texts and not name:
@@ -214,6 +216,7 @@ class _TableRows:
 
     def _check_total(self, cells: RowCells, count: int) -> None:
         text = " ".join(cells.texts.values())
+        # Only a grand total contains ทั้ง ("all").
         if "ทั้ง" in text and (stated := stated_count(text, "แห่ง|หน่วย|องค์กร|ราย")):
             source = CellRef(cells.at.sheet, cells.at.row, min(cells.texts))
             check = Check(kind=CheckKind.COUNT, source=source, stated=Decimal(stated), read=Decimal(count))
@@ -274,7 +277,11 @@ def _is_numbered(row: SheetRow) -> bool:
 
 
 def _detect_tables(sheet: Sheet) -> list[SheetTable]:
-    """Find the tables. รายชื่อ heads the organisations only if no other column does and it does not list people."""
+    """Find the tables of a sheet.
+
+    A general heading such as รายชื่อ ("names") marks the organisations only if no other column does, and if its column
+    does not list people.
+    """
     tables = _tables(sheet, _field_of)
     general = [table for table in _tables(sheet, _general_field_of) if not _lists_people(table)]
     if tables and general and general[0].header_rows[-1] >= tables[0].header_rows[-1]:

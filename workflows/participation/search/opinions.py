@@ -1,4 +1,8 @@
-"""Indexes and finds opinions. The index holds neither their senders nor phone and ID numbers."""
+"""Indexes and finds opinions. The index holds neither their senders nor phone and ID numbers.
+
+A partner is an organisation with limited access to a plan. It finds only opinions from the consultation's tasks and
+from the topics assigned to it, with names masked.
+"""
 
 from __future__ import annotations
 

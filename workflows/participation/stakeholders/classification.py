@@ -35,6 +35,7 @@ KINDS: Final = {
 }
 """The groups that an organisation can represent, each with its keywords. A kind never describes a person."""
 PUBLIC_SECTORS: Final = ("central", "regional", "local", "state")
+# The length of a subdistrict's area code.
 _TAMBON_DIGITS: Final = 6
 
 

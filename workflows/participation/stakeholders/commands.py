@@ -1,4 +1,8 @@
-"""Adds, changes and removes the entries of the stakeholder register."""
+"""Adds, changes and removes the entries of the stakeholder register.
+
+The register lists the organisations that a province consults. Each is stored as an office (`Unit`), and is listed for
+as long as it has a sector. The parameter `unit` is the province or cluster that edits the register.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Finds who is missing from a consultation's invitees.
 
-The list is compared with the requirements of section 53/1, the quotas and the previous plan's consultation.
+The list is compared with the legal requirements (section 53/1 of the State Administration Act), the unit's quotas
+(minimum numbers of invitees) and the previous plan's consultation. An organisation's kind is the group that it
+represents, such as farmers.
 """
 
 from __future__ import annotations
@@ -42,6 +44,7 @@ class InviteeCount(NamedTuple):
     invited: int
     registered: int
     minimum: int
+    # the number invited to the previous consultation
     previous: int
 
 
@@ -116,7 +119,7 @@ def previous_consultation(session: Session, consultation: Consultation) -> Consu
 
 
 def coverage_of(
-    session: Session, names: InviteeMatcher, invited: Mapping[str, str], previous: Consultation | None
+    session: Session, matcher: InviteeMatcher, invited: Mapping[str, str], previous: Consultation | None
 ) -> Coverage:
     """Return the gaps in a list of invitees, which maps names to sectors.
 
@@ -125,11 +128,11 @@ def coverage_of(
     earlier = (
         {invitation.name: invitation.sector for invitation in INVITATIONS.of(session, previous.id)} if previous else {}
     )
-    current_counts = names.tally(invited)
-    previous_counts = names.tally(earlier)
-    registered = names.tally({entry.name: entry.sector for entry in names.entries})
-    quotas = quotas_of(session, names.unit)
-    present = set(map(names.identity, invited))
+    current_counts = matcher.tally(invited)
+    previous_counts = matcher.tally(earlier)
+    registered = matcher.tally({entry.name: entry.sector for entry in matcher.entries})
+    quotas = quotas_of(session, matcher.unit)
+    present = set(map(matcher.identity, invited))
     counts = (
         InviteeCount(
             key,
@@ -140,14 +143,16 @@ def coverage_of(
         )
         for key in (*Sector, *KINDS)
     )
-    public = (entry.name for entry in names.entries if entry.sector in PUBLIC_SECTORS and entry.province == names.unit)
+    public = (
+        entry.name for entry in matcher.entries if entry.sector in PUBLIC_SECTORS and entry.province == matcher.unit
+    )
     return Coverage(
         counts=[count for count in counts if any(count[1:]) or count.key in PUBLIC_SECTORS],
         empty_sectors=uninvited(set(invited.values())),
-        required=[name for name in public if names.identity(name) not in present],
-        districts=[name for code, name in district_names(names.unit).items() if not current_counts[code]],
+        required=[name for name in public if matcher.identity(name) not in present],
+        districts=[name for code, name in district_names(matcher.unit).items() if not current_counts[code]],
         previous_year=_year_of(session, previous) if previous else None,
-        dropped=[name for name in earlier if names.identity(name) not in present],
+        dropped=[name for name in earlier if matcher.identity(name) not in present],
     )
 
 

@@ -1,4 +1,8 @@
-"""Compares the rows of a stakeholder list with the register, without changing anything."""
+"""Compares the rows of an imported stakeholder list with the register, without changing anything.
+
+The register stores each organisation as an office. Namesakes are organisations with the same name, which are
+distinguished by district. An alias is another name that a user has confirmed for an office.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,7 @@ from workflows.participation.stakeholders.errors import InvalidStakeholder
 from workflows.participation.stakeholders.queries import Stakeholder
 from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
+# "own_office" is a row that names the provincial office itself.
 REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
 
@@ -45,6 +50,7 @@ class StakeholderImportReview:
         self.findings: list[ReaderFinding] = []
         self._seen: set[str] = set()
         parsed_rows = [(line, self._resolve_name(line.name), self._read_values(line)) for line in lines]
+        # The districts in which each name occurs. The inner dict is an ordered set.
         self._districts: dict[str, dict[str, None]] = defaultdict(dict)
         for _, name, values in parsed_rows:
             if district := values.get("district") or register.district_of(name):
@@ -76,6 +82,7 @@ class StakeholderImportReview:
         ]
 
     def _resolve_name(self, raw_name: str) -> str:
+        # Keep one character more than the limit, so that a long name is still rejected.
         name = raw_name[:301]
         if self._register.matches(name):
             return name

@@ -1,4 +1,8 @@
-"""Builds the minutes of a committee meeting in Thai."""
+"""Builds the minutes of a committee meeting in Thai.
+
+They list the attendance and then each agenda item with its quorum, discussion and resolution. A meeting has a `sha256`
+only once its minutes are final.
+"""
 
 from __future__ import annotations
 
@@ -81,6 +85,7 @@ def _attendance_blocks(meeting: Meeting) -> Iterator[Block]:
 
 
 def _member_cells(meeting: Meeting, member: Member) -> list[str]:
+    """Return a member's position, name and the remarks that apply (chair, representative, left early)."""
     remarks = {
         "ประธานในที่ประชุม": member.seat == meeting.chair,
         "ผู้แทน": bool(member.representative),

@@ -1,4 +1,7 @@
-"""Collects the facts of a meeting's notice, which is printed like the unit's other official letters."""
+"""Collects the data for printing a meeting's notice like the unit's other official letters.
+
+The Thai keys are the placeholders of the letter template.
+"""
 
 from __future__ import annotations
 

@@ -74,6 +74,7 @@ def edition_documents(
                 yield PackDocument(document.title, load)
             elif file.role not in NAMING_PEOPLE and not file.withheld:
                 fits = file.media_type == "application/pdf" and file.size <= MAX_BYTES
+                # Calling `bytes` returns no content, so the file is listed as omitted.
                 yield PackDocument(file.name, partial(_read_stored_file, store, file.sha256) if fits else bytes)
 
 

@@ -1,4 +1,9 @@
-"""Assigns groups of opinions to agencies to answer. Each agency has one task for all of its groups."""
+"""Assigns groups of opinions to agencies to answer. Each agency has one task for all of its groups.
+
+In a consultation round, the plan's drafters sort opinions into groups that get one answer each. A group's `owner` is
+the position at the office that must answer it, or empty if the drafters do. An `OpinionAssignment` stores the process
+instance of that office's task in `run`.
+"""
 
 from __future__ import annotations
 

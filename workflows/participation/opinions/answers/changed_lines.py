@@ -1,4 +1,8 @@
-"""Lists the public text of a content object as labelled lines, and compares them between editions."""
+"""Lists the public text of a content object as labelled lines, and compares them between editions.
+
+A content object is a part of a plan, such as a project or an indicator. The comparison shows how opinions changed the
+plan between the edition that was consulted on and the edition that the answers promised.
+"""
 
 from __future__ import annotations
 
@@ -60,12 +64,14 @@ def lost_lines(consulted: LinesByLabel, promised: LinesByLabel, later: LinesByLa
     promises = diff_lines(consulted, promised)
 
     def added_occurrences(label: str, text: str) -> int:
+        """Return how many more times a line occurs in `later` than in `promised`."""
         promised_count, later_count = (
             [*map(_normalised, lines.get(label, ()))].count(_normalised(text)) for lines in (promised, later)
         )
         return later_count - promised_count
 
     def undoes(change: ChangedLine, promise: ChangedLine) -> bool:
+        """Return whether a change removes the promised text or restores the text that the promise removed."""
         if (
             promise.now
             and _normalised(change.was) == _normalised(promise.now)

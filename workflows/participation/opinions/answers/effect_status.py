@@ -1,6 +1,8 @@
 """Checks whether a later edition still contains a change that a published answer promised.
 
-Such a change is called an effect. Pages, files and the check before submission all use `status_of`.
+Such a change is called an effect. Three editions are compared: the one that people were consulted on, the one with
+which the answers were published (the promise), and the one being checked. A book is a plan that was uploaded as a file.
+Pages, files and the check before submission all use `status_of`.
 """
 
 from __future__ import annotations
@@ -40,16 +42,20 @@ from workflows.plans.states import EffectKind, ObservationState
 class EffectState(StrEnum):
     """The state of a promised change in a particular edition."""
 
+    # The edition still contains the change.
     STANDS = "stands"
     REVERTED = "reverted"  # The object reads as it did in the consultation.
     ALTERED = "altered"  # The change was partly reverted, or changed again.
+    # The object is no longer in the plan.
     GONE = "gone"
     REINSTATED = "reinstated"  # A removed object is back.
     UNCHANGED = "unchanged"  # The project had the same budget in the consultation.
     PRESENT = "present"  # The object is as promised, but the consultation had only an upload to compare with.
     SAME_BOOK = "same_book"  # The cited upload is still there. Its text is not checked.
     OTHER_BOOK = "other_book"  # The editions cannot be compared.
+    # The change was deferred to next year's plan, which has not dealt with it yet.
     AWAITED = "awaited"
+    # A later plan has responded to the deferred change.
     ANSWERED = "answered"
 
 
@@ -154,6 +160,7 @@ class EffectCheck:
             return EffectState.REVERTED if is_consulted_edition else EffectState.OTHER_BOOK, ()
         comparison = _compare_object(effect, *self._contents)
         uid = effect.uid or ""
+        # Cache only what cannot change: a draft can be edited, and published statistics can be withdrawn.
         may_be_withdrawn = measures_in(
             content.items[uid] for content in self._contents if content and uid in content.items
         )

@@ -1,6 +1,8 @@
 """Records the effects of accepted opinions, which are the changes that they caused in the plan.
 
-The drafters declare each effect, and a comparison of the editions must confirm it.
+Opinions are answered in groups. The drafters declare each effect of a group, and a comparison of the editions must
+confirm it. An effect is a changed content object, a project's budget, a change in the uploaded plan (`BOOK`) or a
+remark for next year's plan (`OBSERVATION`).
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Commands with which drafters create, rename, merge and remove groups, and record an office's reply."""
+"""Commands with which a plan's drafters create, rename, merge and remove groups of opinions.
+
+The opinions of a group share one answer, and the group's name is its `topic`. An unsorted opinion has no group yet.
+`about` is the UID of the part of the plan (content object) that an opinion concerns, and `on_what` is its subject as
+text. The module also records the reply of an office to which a group was forwarded.
+"""
 
 from __future__ import annotations
 

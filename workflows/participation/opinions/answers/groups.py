@@ -1,4 +1,9 @@
-"""Sorts opinions into groups, and copies a group's answer to each of its opinions."""
+"""Sorts the opinions of a consultation round into groups, and answers the groups.
+
+An answer is a disposition (such as accepted or declined) with a reason, and is copied to each opinion of the group.
+Only admitted opinions, which have passed moderation, are sorted. A group's `revision` increases with each new answer or
+member, so that a stale form is detected.
+"""
 
 from __future__ import annotations
 
@@ -107,7 +112,7 @@ def regroup(session: Session, round_: Round, group: OpinionGroup | None, *condit
 
 
 def answer_group(
-    uow: UnitOfWork, round_: Round, group_id: int, said: GroupAnswer, *, revision: int | None = None
+    uow: UnitOfWork, round_: Round, group_id: int, answer: GroupAnswer, *, revision: int | None = None
 ) -> int:
     """Answer a group, and return the number of opinions that received the answer.
 
@@ -119,25 +124,26 @@ def answer_group(
     """
     lock_round(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
+    # `owner` is the position at the office to which the group is assigned.
     if not round_.takes_opinions or group.owner not in POLICY.positions(uow.session, uow.actor, uow.now):
         check_drafter(uow, round_)
     if round_.is_final:
         raise AnswersFinal
-    is_passed_on = said.disposition == Disposition.PASSED_ON
-    reason = said.reason.strip()
-    passed_to = tidy(said.passed_to) if is_passed_on else ""
+    is_passed_on = answer.disposition == Disposition.PASSED_ON
+    reason = answer.reason.strip()
+    passed_to = tidy(answer.passed_to) if is_passed_on else ""
     if not any(map(str.isalpha, reason)) or len(reason) > MAX_OPINION_LENGTH:
         raise AnswerRefused(field="reason")
     if is_passed_on and not 0 < len(passed_to) <= MAX_NAME_LENGTH:
         raise AnswerRefused(field="passed_to")
-    is_new = (group.disposition, group.reason, group.passed_to) != (said.disposition, reason, passed_to)
+    is_new = (group.disposition, group.reason, group.passed_to) != (answer.disposition, reason, passed_to)
     if is_new:
         if revision not in {None, group.revision}:
             raise GroupChanged
         ensure_specific_reason(uow.session, round_, reason)
         if passed_to != group.passed_to:
             group.reply = ""  # The reply came from another office. It remains in the history.
-        group.disposition = said.disposition
+        group.disposition = answer.disposition
         group.reason = reason
         group.passed_to = passed_to
         group.answered_at = uow.now
@@ -145,7 +151,7 @@ def answer_group(
         group.revision += 1
     opinion_count = _update_opinions(uow.session, _answer_columns(group), Opinion.group_id == group.id)
     if is_new:
-        record_action(uow, round_, said.disposition, count=opinion_count, text=reason, group_id=group.id)
+        record_action(uow, round_, answer.disposition, count=opinion_count, text=reason, group_id=group.id)
     uow.session.flush()
     return opinion_count
 

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
+# `reported_loss` is None before the first check, empty if the effect was intact, and otherwise the hash of the loss.
 _UNCHECKED_OR_LOST: Final = Effect.reported_loss.is_distinct_from("")
 _POSSIBLY_LOST: Final = _UNCHECKED_OR_LOST | (Effect.kind == EffectKind.BOOK)
 
@@ -82,6 +83,7 @@ def _rounds_query(*conditions: ColumnElement[bool]) -> Select[Consultation, Docu
 def rounds_with_possible_losses(session: Session, editions: Mapping[str, int]) -> list[Round]:
     """Return the rounds in which these submitted editions may have lost an effect, without reading any content."""
     rounds = rounds_with_effects(session, editions, _POSSIBLY_LOST)
+    # `amended_number` is the edition with which the answers were published, so it has lost nothing.
     return [round_ for round_ in rounds if editions[round_.document.plan_key] != round_.consultation.amended_number]
 
 

@@ -1,4 +1,8 @@
-"""Manages the opening phrases for the reason in an answer: the built-in templates and each unit's own."""
+"""Manages the opening phrases that drafters can use when they give the reason for an answer.
+
+An answer to an opinion consists of a disposition (such as accepted or declined) and a reason. There are built-in
+templates, and each province or cluster can add its own.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +33,7 @@ BUILT_IN_TEMPLATES: Final = {
 MAX_TEMPLATES: Final = 30
 MAX_TEMPLATE_LENGTH: Final = 500
 _MIN_ADDED_LETTERS: Final = 4
+# Matches a text that consists only of stock words such as "noted", "agreed" and "thank you".
 _ONLY_A_DISPOSITION: Final = re.compile(
     "(?:ไม่|รับ|ทราบ|บางส่วน|เห็นด้วย|เห็นชอบ|ส่งต่อ|หน่วยงาน|ขอบคุณ|ไว้|พิจารณา|แล้ว|ครับ|ค่ะ|ok)+"
 )

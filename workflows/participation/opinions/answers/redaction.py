@@ -1,4 +1,8 @@
-"""Redacts final answers, so that an overlooked name can be removed although nothing can be added."""
+"""Redacts final answers, so that an overlooked name can be removed although nothing can be added.
+
+An answer belongs to a group of opinions. Its effects are the changes that it promised in the plan, and their proofs
+quote the changed lines. The history records a redaction as "struck".
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ def redact_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) ->
     check_drafter(uow, round_)
     lock_round(uow.session, round_)
     group = get_group(uow.session, round_, group_id)
+    # `mended` normalises Thai spelling, so that the phrase matches however it was typed.
     target = mended(phrase).strip()
     matching_texts = []
 

@@ -1,6 +1,9 @@
 """Builds the rows of a round's public report, which lists each topic with its answer.
 
 The web page, the downloads and the annex all use these rows. They contain no text written by a sender.
+
+A topic is a group of opinions. An effect is a change to the plan that the answer promised, and its proof quotes the
+changed lines. An effect is lost if a later edition does not contain it.
 """
 
 from __future__ import annotations
@@ -38,11 +41,14 @@ class AnswerRow:
     """One topic with its answer."""
 
     id: int
+    # the number of opinions
     count: int
     disposition: str
     topic: str
     reason: str
+    # the office to which the topic was forwarded
     passed_to: str
+    # that office's reply
     reply: str
     effects: Sequence[tuple[EffectProof, EffectStatus | None]]
     has_skipped_review: bool = False  # whether a review step of the plan was skipped

@@ -1,4 +1,7 @@
-"""Hides unreleased baselines in the changes that a round's public report quotes."""
+"""Hides unreleased baselines in the changes that a consultation round's public report quotes.
+
+A baseline is an indicator's starting value. It is unreleased if it comes from statistics that have not been published.
+"""
 
 from __future__ import annotations
 

@@ -32,6 +32,7 @@ _ROUNDS_TO_COMPARE: Final = select(Consultation.id).where(
     Consultation.closed_at.is_(None),
     exists().where(Opinion.consultation_id == Consultation.id, UNCOMPARED),
 )
+# The digest is the hash of the text, so an opinion that was corrected meanwhile is not labelled.
 _STORE_LABEL: Final = (
     update(Opinion)
     .where(Opinion.id == bindparam("one"), Opinion.digest == bindparam("seen"), Opinion.alike == "")

@@ -1,4 +1,7 @@
-"""Lists clusters of near-duplicate opinions, which a drafter then groups or keeps apart."""
+"""Lists clusters of near-duplicate opinions, which a drafter then groups or keeps apart.
+
+A background job stores each opinion's cluster label in `Opinion.alike`. An unsorted opinion has no topic (group) yet.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ from workflows.plans.models import Opinion
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# The pieces of a text, each with the code of its difference from the other texts.
 TextSegments = list[tuple[str, str]]
 
 

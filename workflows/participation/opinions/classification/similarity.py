@@ -25,6 +25,7 @@ _SKETCH_SIZE: Final = 32
 _MAX_CLUSTERS_PER_NGRAM: Final = 60  # a more common n-gram does not help to find candidates
 _MAX_CANDIDATES: Final = 12
 _MIN_MATCH_LENGTH: Final = 3  # a shorter sequence of equal letters is a coincidence
+# One character with the Thai vowels and tone marks that belong to it.
 _LETTER: Final = re.compile(r"[เ-ไ]?.[\u0e30-\u0e3a\u0e47-\u0e4e]*", re.DOTALL)
 _PLACE_PREFIXES: Final = ("ตำบล", "อำเภอ", "ต.", "อ.", "บ้าน", "ซอย", "ถนน", "วัด", "โรงเรียน", "ชุมชน", "ห้วย", "คลอง")
 
@@ -105,12 +106,16 @@ def _difference_codes(first: str, text: str) -> list[str]:
     letters = _LETTER.findall(text)
     starts = [0, *accumulate(map(len, letters))]
     codes = [""] * len(text)
-    done = 0
+    matched_until = 0
     for block in Levenshtein.editops(_LETTER.findall(first), letters).as_matching_blocks():
         if block.size >= _MIN_MATCH_LENGTH or block.b == 0 or block.b + block.size == len(letters):
-            code = FACT if text.endswith(_PLACE_PREFIXES, 0, done) and not text.startswith(" ", done) else SIMILAR_WORDS
-            codes[done : starts[block.b]] = [code] * (starts[block.b] - done)
-            done = starts[block.b + block.size]
+            code = (
+                FACT
+                if text.endswith(_PLACE_PREFIXES, 0, matched_until) and not text.startswith(" ", matched_until)
+                else SIMILAR_WORDS
+            )
+            codes[matched_until : starts[block.b]] = [code] * (starts[block.b] - matched_until)
+            matched_until = starts[block.b + block.size]
     return codes
 
 

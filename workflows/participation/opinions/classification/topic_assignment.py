@@ -1,4 +1,8 @@
-"""Lists unsorted opinions by distinct text, assigns them to topics in bulk, and undoes such assignments."""
+"""Lists unsorted opinions by distinct text, assigns them to topics in bulk, and undoes that.
+
+A topic is a group of opinions that share one answer, and an unsorted opinion has none yet. The history entry of an
+assignment lists the opinion IDs, such as "#3–7 #9", and the undo reads them from there.
+"""
 
 from __future__ import annotations
 

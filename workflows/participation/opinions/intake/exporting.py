@@ -26,8 +26,10 @@ class ExportedOpinion:
     id: str
     received: dt.date
     sector: str
+    # the subject of the opinion
     about: str = ""
     text: str = ""
+    # the `OpinionChannel` through which it was given
     way: str
     state: str
     topic: str = ""
@@ -46,6 +48,7 @@ def export_opinions(session: Session, round_: Round) -> Iterator[ExportedOpinion
     query = select(Opinion, OpinionGroup).outerjoin(OpinionGroup, OpinionGroup.id == Opinion.group_id)
     query = query.where(Opinion.consultation_id == round_.id).order_by(Opinion.id)
     for opinion, group in session.execute(query.execution_options(yield_per=1_000)):
+        # With `about`, the subject (`on_what`) is the name of a part of the plan and needs no masking.
         about = opinion.on_what if opinion.about else mask_text(opinion.on_what)
         texts = {
             "about": about,

@@ -1,6 +1,10 @@
 """Imports a list of opinions into a round.
 
 New rows are added, rows that the round already has are recognised, and invalid rows are reported.
+
+Each import is one entry in the round's history, whose ID is called `action_id`. An imported opinion's idempotency key
+(`Opinion.once`) has the form "row hashes:action_id:random", which is how known rows and the opinions of an import are
+found.
 """
 
 from __future__ import annotations
@@ -69,6 +73,7 @@ class OpinionImportRow:
     """A row of an imported list. Names have been removed from it, so it can be stored."""
 
     at: RowLocation
+    # the opinion in the row
     heard: EnteredOpinion
     known_by: str  # space-separated hashes of the text and of each other cell, with "-" for an empty cell
     # The opinion's `export_reference`, if the row comes from an export.
@@ -99,6 +104,7 @@ def import_rows_of(opinion_list: OpinionList, default_way: OpinionChannel) -> Op
     normalise_subject = cache(comparable_text)
     for source_row in opinion_list.lines:
         day: dt.date | None = source_row.received.first if source_row.received else None
+        # The sender's name is masked in this text.
         entry = EnteredOpinion(
             text=source_row.nameless,
             way=source_row.way or default_way.value,

@@ -103,6 +103,9 @@ def build_new_opinion(
     """Convert an entry into a new opinion.
 
     An official vouches for the entry, so screening flags are only recorded. A threat is still held for moderation.
+
+    `channel` says whether the opinion was typed or imported, `about` is the UID of the part of the plan that it
+    concerns, and `once` is its idempotency key.
     """
     flags = _screening_flags(entry.text)
     received_at = moment_of(entry.day, OFFICE_OPENS) if entry.day and entry.day != day_of(uow.now) else uow.now
@@ -123,7 +126,7 @@ def build_new_opinion(
 
 
 def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, form: str) -> Opinion:
-    """Store an opinion. If the same `form` submits the same entry again, return the existing opinion.
+    """Store an opinion. If the same entry comes again with the same `form` token, return the first one.
 
     The errors of `lock_round_for_entry` can also be raised.
 
@@ -178,6 +181,7 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpini
         opinion.public_text = None
         opinion.state = corrected.state
         opinion.held_for = corrected.held_for
+        # Clear the near-duplicate label, so that the new text is compared again.
         opinion.alike = ""
     opinion.way = corrected.way
     opinion.sector = corrected.sector

@@ -1,4 +1,8 @@
-"""Lets moderators admit opinions to the register, or withhold them with a ground and a reason."""
+"""Lets moderators admit opinions to the register, or withhold them with a ground and a reason.
+
+A held opinion awaits moderation, and a withheld one has been rejected. A ground is one of the codes in `GROUNDS`, and
+the reason is free text. A flood is a mass of opinions from one source, which share a `burst` label.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Lists the opinions that await moderation.
 
-Opinions with the same text share one row. So do the opinions of a flood, which is a burst from one source.
+Opinions with the same text (`digest`) share one row. So do the opinions of a flood, which came in bulk from one source
+and share a `burst` label. `held_for` lists the flags for which an opinion was held automatically, and `ground` is the
+code with which a moderator withheld it.
 """
 
 from __future__ import annotations
@@ -52,7 +54,7 @@ class ModerationRow:
 
 
 class ModerationQueue:
-    """The opinions of a round that meet some conditions. With `apart`, floods are split by text."""
+    """The opinions of a round that meet some conditions. With `split_floods`, floods are listed by text."""
 
     def __init__(self, session: Session, round_: Round, *conditions: ColumnElement[bool], apart: bool = False) -> None:
         self._session = session
@@ -68,7 +70,7 @@ class ModerationQueue:
     def lines(self, *, skip: int, limit: int) -> list[ModerationRow]:
         """Return a page of rows: threats first, then floods, then the oldest.
 
-        With `apart`, the texts with the rarest beginnings come directly after the threats.
+        With `split_floods`, the texts with the rarest beginnings come directly after the threats.
         """
         columns = self._rows.c
         first = func.min(columns.id)
@@ -116,10 +118,10 @@ class ModerationQueue:
             is_flood = Opinion.burst.in_(floods) & ~IS_ADMITTED & ~held_for(Doubt.CORRECTED)
             key = case((is_flood, literal(_FLOOD) + Opinion.ground + Opinion.burst), else_=key)
         key = case((UNREAD_THREAT, THREAT), else_="") + key
-        alike = (
+        same_prefix_count = (
             func.count().over(partition_by=func.substr(Opinion.text, 1, _PREFIX_LENGTH)) if self._apart else literal(0)
         )
-        query = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, alike.label("alike"))
+        query = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, same_prefix_count.label("alike"))
         return query.where(self._condition).subquery()
 
     def _unusual_texts(self, first: Opinion) -> list[str]:

@@ -1,4 +1,10 @@
-"""Lets members of the public send, correct and withdraw opinions."""
+"""Lets members of the public send, correct and withdraw opinions.
+
+An opinion is admitted (`IN`), held for a moderator (`HELD`) or, if it is late, kept for the next round (`NEXT`). It is
+held if its text looks sensitive or if there is a `Doubt`, which is a suspicion of automated or bulk sending. `held_for`
+lists these reasons, and the opinions of one flood share a `burst` label. The sender gets a secret receipt code with
+which to find the opinion again.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +47,7 @@ class SubmissionContext:
     code: str  # the receipt's code, which is the same for a repeated submission
     source: SubmissionSource
     doubt: Doubt | None
+    # how long after the closing time an opinion still counts as on time
     grace: dt.timedelta
     may_wait: bool  # the sender agrees that a late opinion goes to the next round
     contact: contacts.EncryptedContact | None
@@ -134,9 +141,11 @@ def correct(session: Session, round_: Round, opinion: Opinion, text: str, *, mom
     regroup(session, round_, None, Opinion.id == opinion.id)
     opinion.text = text
     opinion.digest = digest_of(text)
+    # Clear the near-duplicate label, so that the new text is compared again.
     opinion.alike = ""
     opinion.public_text = None
     opinion.held_for = " ".join(dict.fromkeys([*doubts, *SCREENING.kinds_in(text)]))
+    # The moderator's ground for withholding applied to the old text.
     opinion.ground = ""
     opinion.ground_note = ""
     opinion.burst = opinion.burst if doubts else ""

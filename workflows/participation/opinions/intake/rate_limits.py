@@ -1,4 +1,6 @@
-"""Limits the rate of public opinions. Opinions over a limit are held, and share the label of their flood.
+"""Limits the rate of public opinions. Opinions over a limit are held for a moderator.
+
+The opinions that one counter holds form a flood, and store that counter's random label as `burst`.
 
 Each kind of `Doubt` has its own counters, and an opinion that one limit holds does not count towards the next. A flood
 therefore does not use up the limit of other people in its network, and their opinions do not get its label.
@@ -70,9 +72,9 @@ def count_submission(
     connection = session.connection()
     day = day_of(now)
 
-    def increment(mark: str) -> tuple[int, str]:
+    def increment(source_key: str) -> tuple[int, str]:
         counter = {
-            "key": f"{day}:{doubt or ''}:{mark}",
+            "key": f"{day}:{doubt or ''}:{source_key}",
             "label": secrets.token_hex(8),
             "sent": 1,
             "ends_at": end_of(day),

@@ -17,6 +17,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.public_editions import find_sealed
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
+# An optional kind of object, an optional number and the name, as in "Issue 2 Tourism".
 _SUBJECT_PATTERN: Final = re.compile(
     r"(?:(ประเด็น|ตัวชี้วัด|โครงการ|บท(?=ที่))(?:การพัฒนา)? ?)?(?:(?:ที่ ?)?(\d[\d.]{0,8}))?(.*)"
 )

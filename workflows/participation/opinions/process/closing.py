@@ -1,7 +1,11 @@
 """Closes and publishes the answers of a consultation round, and checks the preconditions for that.
 
 A plan must meet the same preconditions before it proceeds. All checks run under the round's lock, in the step's
-transaction. Publishing stores the proof of each effect, and adds promises for a later plan to the register of remarks.
+transaction.
+
+An effect is the change to the plan that an accepted group of opinions caused. Publishing stores the proof of each
+effect, and adds promises for a later plan to the register of remarks (`Observation`). A waiver is a recorded decision
+to skip a step. A round without `window_opens_at` had no public comment period.
 """
 
 from __future__ import annotations

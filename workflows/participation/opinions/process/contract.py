@@ -1,4 +1,8 @@
-"""The actions of the process `consultation`, and the steps that its diagram needs to record a round."""
+"""The actions of the process `consultation`, and the steps that its diagram needs to record a round.
+
+Administrators can edit the diagram, and this contract limits their changes. Each `Action` has a name and the ID of its
+step in the standard diagram. Each `Reason` explains a requirement in English and Thai.
+"""
 
 from __future__ import annotations
 

@@ -1,5 +1,8 @@
 """Enforces the consultation preconditions in the service tasks and user tasks that advance a plan.
 
+The comment period must be over, all opinions must be answered, and the plan must still contain the changes (effects)
+that the answers promised, or a reason for dropping them.
+
 If only the service task failed, the preceding user task would stay completed and the instance would stop with an
 incident. The user task is therefore rejected too, before the commit.
 """
@@ -91,7 +94,7 @@ def _check_and_advance(
 
 
 def _submits_edition(event: engine.events.TaskCompleted) -> bool:
-    """Return whether a task submits an edition. `check_submission` has already sealed that edition."""
+    """Return whether a task submits an edition. `check_submission` has already made it read-only."""
     if (text(event.variables, "outcome") or event.outcome) in _NON_ADVANCING_OUTCOMES:
         return (event.process_id, event.element_id) in SENDING_STEPS
     return event.element_id in GUARDED_TASKS or event.variables.get("edition") is not None
@@ -118,6 +121,7 @@ def _check_completed_task(session: Session, event: engine.events.TaskCompleted, 
     elif event.element_id == _SIGNING_UNCHANGED and outcome not in _NON_ADVANCING_OUTCOMES:
         _ensure_periods_over(session, event.business_key or "", now)
     elif step in {MINUTES, OPINING}:
+        # The minutes and the invited offices' forms contain opinions.
         if any(len(text(row, "text")) > MAX_OPINION_LENGTH for row in rows(event.variables.get("opinions"))):
             raise OpinionRefused(field="opinions")
     elif step in {ANSWERING, PUBLISHING} and (round_ := find_round_of_instance(session, event.instance_id)):

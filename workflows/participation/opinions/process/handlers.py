@@ -1,7 +1,7 @@
 """The service tasks of a consultation, and the handlers that undo their work.
 
-The tasks store the opinions of invited offices, and those in the minutes, in the register. The process instance gets
-only ids and counts.
+The tasks store the opinions of invited offices, and those in the minutes, in the opinion register. The process instance
+gets only ids and counts. "Legacy" refers to older diagrams, which answer all opinions in one form.
 """
 
 from __future__ import annotations
@@ -40,6 +40,7 @@ from workflows.plans.review.decision_sources import ensure_once, has_invited
 from workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
 
 _LEGACY_ANSWERS_HANDLER: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
+# Marks the idempotency key (`Opinion.once`) of an opinion that was kept from undone minutes.
 _UNDONE_MINUTES_PREFIX: Final = "minutes taken back:"
 
 
@@ -65,7 +66,7 @@ class ConsultationHandlers:
         }
 
     def open_consultation(self, context: HandlerContext) -> HandlerResult:
-        """Seal an edition, open a round on it, and suggest whom to invite."""
+        """Make an edition read-only, open a round on it, and suggest whom to invite."""
         document = lifecycle.get_document(context.session, text(context.variables, "plan_key"))
         edition_number = number(context.variables, "edition")
         if edition_number is not None:
@@ -95,6 +96,7 @@ class ConsultationHandlers:
             known_parties=parties,
             now=context.now,
         )
+        # The diagram asks for a public comment period with this header. A round held on paper has none.
         if context.headers.get("public") == "window" and consultation.paper_id is None:
             last_day = day(mapping(context.variables.get("meeting")), "last_day")
             open_window(context.session, round_, last_day, now=context.now)

@@ -1,4 +1,9 @@
-"""Reminds drafters of unread opinions and unexplained lost effects each working day, and of threats on any day."""
+"""Reminds a plan's drafters of the opinions that need their attention.
+
+Each working day they are reminded of opinions that await moderation, and of lost effects without a reason. A lost
+effect is a change that a published answer promised but the plan no longer contains. Opinions that look like threats are
+reported on any day.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,7 @@ class Reminder:
 
     def __init__(self, engine: ProcessEngine, days: int, *, is_public: bool) -> None:
         self._engine = engine
+        # the working days within which an opinion should be read
         self._days = days
         self._is_public = is_public
         self._next_check: dt.datetime | None = None

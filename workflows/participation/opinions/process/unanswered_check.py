@@ -1,4 +1,7 @@
-"""Counts a round's opinions, and blocks the plan while an opinion has no disposition or reason."""
+"""Counts a consultation round's opinions, and blocks the plan while one of them is unanswered.
+
+An answer needs a disposition (such as accepted or declined) and a reason.
+"""
 
 from __future__ import annotations
 
@@ -20,19 +23,25 @@ from workflows.plans.states import Disposition, OpinionState
 class OpinionCounts:
     """The number of a round's opinions in each state. Staff pages, public pages and reports all use it."""
 
+    # awaiting moderation
     held: int
     admitted: int
+    # rejected by a moderator
     withheld: int
+    # by their senders
     withdrawn: int
+    # sent late, and kept for the next round
     for_next: int
-    unsorted: int  # This and the next four count admitted opinions.
+    unsorted: int  # Without a topic. This and the next four count admitted opinions.
     unanswered: int
     taken: int  # accepted in whole or in part
+    # no moderator has decided yet whether the public may read the text
     unreleased: int
+    # the public can read the text
     shown: int
     dispositions: Mapping[str | None, int]  # of admitted and held opinions; None counts those without an answer
     ways: Mapping[str, int]  # admitted and held opinions, by channel
-    grounds: Mapping[str, int]  # of withheld opinions
+    grounds: Mapping[str, int]  # withheld opinions, by the code of the reason
 
     @property
     def waiting(self) -> int:
@@ -95,7 +104,8 @@ def tally_opinions(session: Session, round_: Round) -> OpinionCounts:
 def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> OpinionCounts:
     """Check that all of a round's opinions are answered, and lock it so that none is added before the commit.
 
-    With `accepts_bare`, a fully accepted opinion needs no reason, as in diagrams that predate the register.
+    Diagrams that predate the register use `allow_accepted_without_reason`, because their form did not ask for a reason
+    for a fully accepted opinion.
 
     Raises:
         OpinionsUnanswered: An opinion is held, or has no disposition or reason.
@@ -103,8 +113,10 @@ def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = Fal
     lock_round(session, round_)
     counts = tally_opinions(session, round_)
     if accepts_bare and counts.unanswered:
-        bare = (IS_ADMITTED, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
-        excused = session.scalars(select(func.count()).where(Opinion.consultation_id == round_.id, *bare)).one()
+        accepted_without_reason = (IS_ADMITTED, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
+        excused = session.scalars(
+            select(func.count()).where(Opinion.consultation_id == round_.id, *accepted_without_reason)
+        ).one()
         counts = replace(counts, unanswered=counts.unanswered - excused)
     if counts.held or counts.unanswered:
         raise OpinionsUnanswered(

@@ -1,6 +1,7 @@
 """Finds waivers, which are the only exception to the consultation preconditions.
 
-A waiver is a step that two administrators have skipped, with a reason and a legal basis.
+A waiver is a step that two administrators have skipped, with a reason and a legal basis. `ANSWERING` and `PUBLISHING`
+are pairs of a process ID and an element ID.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Finds the tables in an opinion list, and decides which field each column holds.
 
-A column is recognised by its heading, which can be a form's question, or else by its cells.
+A column is recognised by its heading, which can be a form's question, or else by its cells. `column.at` is a column's
+index. A tick column stands for one option, such as a sector, and has a tick in the rows that chose it.
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULA
 
 RECEIVED = "received"
 SECTOR = "sector"
+# The part of the plan that the opinion concerns.
 ABOUT = "about"
 TEXT = "text"
 CHANNEL = "way"
@@ -56,6 +58,7 @@ _OPTION_TESTS: Final[Sequence[Callable[[str], object]]] = (
     is_rating,
 )
 """For each entry of `TICKED`, a function that recognises its headings."""
+# A heading that asks what, why or how, but not for personal details.
 _OPEN_QUESTION: Final = re.compile(
     r"(?!.*(?:ชื่อ|ติดต่อ|ที่อยู่|อาชีพ|ตำแหน่ง|หน่วยงานของ|name|address|contact|occupation))"
     r".*(?:อย่างไร|อะไร|เหตุใด|ทำไม|\b(?:what|why|how)\b)",
@@ -116,6 +119,7 @@ def with_inferred_columns(table: SheetTable) -> SheetTable:
 
     def is_only_text(column: SheetColumn) -> bool:
         is_plain = column.field == RATING and re.fullmatch(_OPINION, plain_heading(column.heading))
+        # A column that is simply headed "opinion" is used as the text after all, unless it holds numbers.
         return bool(is_plain) and not _majority_matches(_column_texts(table, column.at), str.isdecimal)
 
     return replace(

@@ -1,6 +1,7 @@
 """Masks the data that identifies the senders in an opinion list, before the sheet is stored or shown.
 
-For a column that is not imported, its cells decide whether it could identify the senders.
+For a column that is not imported, its cells decide whether it could identify the senders. Such a column is called
+suspect. `column.at` is a column's index.
 """
 
 from __future__ import annotations
@@ -40,6 +41,7 @@ from workflows.participation.readers.opinions.sender_names import SenderNames, w
 _ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที่)?\s*\d[\d/]*\s*(?:ม\.|หมู่|ถ\.|ถนน|ซ\.|ซอย|ต\.|moo)", re.IGNORECASE)
 _NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")
 _REMARK: Final = re.compile(r"^\d+[.)]\s*|\s*[(,\n].*", re.DOTALL)
+# An earlier date is taken for a date of birth.
 _BORN_BEFORE: Final = 2015
 # A column is suspect if one in this many of its distinct cells looks personal.
 _SUSPECT_RATIO: Final = 3
@@ -59,6 +61,7 @@ def mask_opinions(opened: OpenedFile, choices: Choices | None = None) -> OpenedF
         sender_in(table, row) for sheet_tables in tables for table in sheet_tables for row in table.rows
     )
     digests = dict(opened.digests)
+    # Keep the hash of each original text, so that duplicates are still recognised after masking.
     if any(column.field == NAME for sheet_tables in tables for table in sheet_tables for column in table.columns):
         with suppress(FileUnreadable):
             for line in read_opinions(opened, choices=choices).lines:
@@ -74,14 +77,14 @@ def mask_opinions(opened: OpenedFile, choices: Choices | None = None) -> OpenedF
 
 
 def _apply_column_choices(table: SheetTable, choices: Choices) -> SheetTable:
-    def apply_choice(one: SheetColumn) -> SheetColumn:
-        subjects = (f"{column_to_letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
+    def apply_choice(column: SheetColumn) -> SheetColumn:
+        subjects = (f"{column_to_letters(column.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
         field = next(
             filter(None, (get_chosen_value(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None
         )
         if field in IMPORTED:
-            return replace(one, is_chosen=True)
-        return replace(one, field=field) if field in PLACEHOLDERS and one.field != NAME else one
+            return replace(column, is_chosen=True)
+        return replace(column, field=field) if field in PLACEHOLDERS and column.field != NAME else column
 
     return replace(table, columns=[*map(apply_choice, table.columns)])
 

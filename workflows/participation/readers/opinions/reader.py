@@ -1,4 +1,8 @@
-"""Reads the text, date, sector, subject and channel of each opinion in a list, but never its sender."""
+"""Reads the text, date, sector, subject and channel of each opinion in an uploaded spreadsheet.
+
+The sender is never read. The `Interpreter` holds the user's choices about the layout, and collects questions and checks
+for the preview. A `RowTally` counts a sheet's rows, to compare them with the totals that the sheet states.
+"""
 
 from __future__ import annotations
 

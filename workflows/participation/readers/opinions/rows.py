@@ -1,6 +1,7 @@
-"""Reads the opinions from the rows of one table.
+"""Reads the opinions from the rows of one table in an uploaded spreadsheet.
 
-Titles, group headings and merged cells supply the values that a row lacks.
+Titles, group headings and merged cells supply the values that a row lacks. A tick column stands for one option, such as
+a sector. A finding is a problem to show in the import preview, and `RowTally` records the role of each row.
 """
 
 from __future__ import annotations
@@ -80,7 +81,9 @@ class OpinionLine:
     """The text with the names from the list's name columns masked."""
     received: PartialDate | None = None
     sector: str | None = None
+    # the subject
     about: str = ""
+    # the code of the channel through which the opinion was given
     way: str | None = None
     mark: str = ""
     """The reference that identifies an exported opinion in its register."""
@@ -165,7 +168,7 @@ class OpinionReader:
         sheet = self._table.sheet
         rating_only_rows = []
         # the first row of the last opinion, and the row that may continue it
-        first = None
+        opinion_start_row = None
         next_number = 0
         for row in self._table.rows:
             place = RowLocation(sheet.name, row.number)
@@ -173,15 +176,15 @@ class OpinionReader:
             cells = {column: text for column in visible if (text := _cell(row, column))}
             if self._tally.assign(row, self._classify_row(place, row, cells)) is not RowRole.DATA:
                 continue
-            if first and row.number == next_number and self._is_continuation(row, cells, first):
+            if opinion_start_row and row.number == next_number and self._is_continuation(row, cells, opinion_start_row):
                 lines[-1] = self._append_continuation(lines[-1], row)
                 self.findings.append(ReaderFinding(code=Code.JOINED, at=place, other=lines[-1].at, field=TEXT))
             elif opinions := list(self._read_row(place, row)):
                 lines += opinions
-                first = row
+                opinion_start_row = row
                 self._tally.count(row, len(opinions))
             else:
-                first = None
+                opinion_start_row = None
                 rating_only_rows.append(row.number)
                 self._tally.reject(row)
             self._is_signed = False

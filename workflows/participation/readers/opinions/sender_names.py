@@ -14,6 +14,7 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS
 from workflows.imports.readers.values.person_names import people_in, split_name
 
+# Mr, Mrs or Miss with a first and a last name. The lookaheads exclude words that begin the same way, such as "mayor".
 _TITLED_NAME: Final = (
     r"(?:นางสาว|น\.ส\.|นาง(?!รอง|พยาบาล|สาว)|นาย(?!ก(?:\s|อบ|เทศ|รัฐ|สมาคม|องค์|ฯ)|อำเภอ|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน))"
     rf"{WORD_ENDS} ?[ก-๎]{{2,12}} [ก-๎]{{2,20}}(?![ก-๎])"
