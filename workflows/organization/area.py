@@ -1,4 +1,8 @@
-"""Declares the commands, scheduled jobs and session listeners of the organization area."""
+"""Declares the commands, scheduled jobs and session listeners of the organization area.
+
+The application collects such declarations from every area (a package of `workflows`). The number in `Ordered` sorts an
+entry among those of the other areas.
+"""
 
 from __future__ import annotations
 

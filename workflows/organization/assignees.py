@@ -1,6 +1,8 @@
 """Works out from a diagram which positions do its tasks, and lists the ids of shipped processes.
 
-A task's role can be at the unit of the instance, or at the office for which the instance was started.
+A position is a role at a unit, written `governor@TH-52`. A task names its positions in its candidate-group expression,
+either literally or as `"governor@" + unit`. There, `unit` is the process variable with the instance's province, cluster
+or region, and `starting_office` holds the office for which the instance was started.
 """
 
 from __future__ import annotations
@@ -75,7 +77,8 @@ FEATURE_PROCESSES: Final = frozenset(
         COMPLETION_CHECK,
     }
 )
-"""The processes that a feature starts for one of its records, through a binding."""
+"""The processes that a feature starts for one of its records, such as a meeting or a progress report."""
+# The processes whose diagram serves both provinces and clusters.
 BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN, *FEATURE_PROCESSES})
 AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
 """The candidate-group expression for processes that provinces and clusters share.
@@ -171,6 +174,7 @@ def choosing_positions(process: Process, scope: str, variables: Mapping[str, obj
 def may_have_role(process: Process, scope: str, roles: Collection[str]) -> bool:
     """Return whether, judging by the diagram alone, any of these roles may do a task of a sub-process."""
     texts = filter(None, map(_candidate_groups_text, _tasks_in(process, scope)))
+    # An expression without "@" reads its positions from a variable, so it could yield any role.
     return any("@" not in text or any(f"{role}@" in text for role in roles) for text in texts)
 
 

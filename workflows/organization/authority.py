@@ -1,5 +1,9 @@
 """The central permission policy, which decides who may perform which action on which task.
 
+A position, also called a group, is a role at a unit, such as `governor@TH-52`. A user with several positions works in
+one of them at a time, which is their capacity. An acting order lets a person do the work of a position that they do not
+hold. Parameters named `act` hold the name of an action.
+
 Every list shows only what this policy allows.
 """
 
@@ -60,13 +64,13 @@ WORK_ACTIONS: Final = frozenset({"claim", "save_draft", "complete"})
 """Actions that need the permission to do the task itself. Releasing is not one: the assignee may release."""
 
 CORRECT_ACTION: Final = "correct"
-"""The action of correcting a body's record. Anybody who may record for the body may perform it."""
+"""The action of correcting a committee's recorded decision. Anybody who may record its decisions may perform it."""
 
 AuthorshipCheck = Callable[[Session, Task, str], bool]
 """Returns whether a person wrote the content that they would sign with a task."""
 
 PaperRecordCheck = Callable[[Session, str], bool]
-"""Returns whether a task has an approved paper record.
+"""Returns whether a task has an approved paper record, which means that it was done on paper and entered later.
 
 The person who entered the record completes the task, and nobody changes it afterwards.
 """
@@ -133,7 +137,10 @@ def may_read_all_deadlines(groups: Collection[str]) -> bool:
 
 
 def may_choose(groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]) -> bool:
-    """Return whether these positions may begin or end optional work. People who do one of its tasks also may."""
+    """Return whether these positions may begin or end optional work, which is an ad-hoc sub-process.
+
+    Besides the positions that may do so everywhere, those that do one of its tasks are allowed.
+    """
     return may_perform("activate", groups) or not choosing_positions(process, element_id, variables).isdisjoint(groups)
 
 
@@ -391,6 +398,7 @@ class Authority:
 
 def appointing_positions(position: str) -> tuple[str, ...]:
     """Return the positions whose holders appoint people to a position, besides administrators."""
+    # `superiors_of` starts with the position itself, which is skipped.
     superiors = [*superiors_of(position), *_province_heads(position)][1:]
     return tuple(group for group in superiors if split_group(group)[0] in HEADS)
 

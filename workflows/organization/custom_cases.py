@@ -105,6 +105,7 @@ def start_case(
     area = uow.session.get_one(Unit, unit)
     unit_name = uow.session.get_one(Unit, new_case.office).name_th if new_case.office else area.name_th
     subject = " ".join(new_case.subject.split())
+    # Diagrams read the subject of the case from the variable "matter".
     variables: dict[str, object] = {**(values or {}), "matter": subject, UNIT: area.code, "unit_name": area.name_th}
     if new_case.office:
         variables[OFFICE] = new_case.office

@@ -1,4 +1,7 @@
-"""The form in which an area declares what it contributes. `workflows.install` reads the declarations."""
+"""Defines how an area (a feature package of `workflows`) declares what it adds to the application.
+
+`workflows.install` reads the declarations. `Ordered` gives an entry its rank among those of all areas.
+"""
 
 from __future__ import annotations
 

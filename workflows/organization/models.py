@@ -1,4 +1,7 @@
-"""The tables of the staff register (org_*): units, cluster membership, positions, people and their terms."""
+"""The tables of the staff register (org_*): units, cluster membership, positions, people and their terms.
+
+A `capacity` column holds the position in which the author of the row was working.
+"""
 
 from __future__ import annotations
 
@@ -36,15 +39,15 @@ MomentExpression = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExp
 """A moment, or a SQL expression for one, such as a parameter of a prepared statement."""
 
 
-def covers(kind: type[Period], at: MomentExpression) -> ColumnElement[bool]:
+def covers(table: type[Period], at: MomentExpression) -> ColumnElement[bool]:
     """Return the condition that a row's period contains a moment."""
-    return and_(kind.valid_from <= at, or_(kind.valid_to.is_(None), kind.valid_to > at))
+    return and_(table.valid_from <= at, or_(table.valid_to.is_(None), table.valid_to > at))
 
 
-def overlaps(kind: type[Period], start: dt.datetime, end: dt.datetime | None) -> ColumnElement[bool]:
+def overlaps(table: type[Period], start: dt.datetime, end: dt.datetime | None) -> ColumnElement[bool]:
     """Return the condition that a row's period overlaps a given period. An empty period overlaps nothing."""
-    lasts_past_start = or_(kind.valid_to.is_(None), and_(kind.valid_to > start, kind.valid_to > kind.valid_from))
-    return lasts_past_start if end is None else and_(lasts_past_start, kind.valid_from < end)
+    lasts_past_start = or_(table.valid_to.is_(None), and_(table.valid_to > start, table.valid_to > table.valid_from))
+    return lasts_past_start if end is None else and_(lasts_past_start, table.valid_from < end)
 
 
 class Unit(Base):
@@ -198,8 +201,9 @@ class ActingOrder(Base, Term):
     id: Mapped[Key]
     person_id: Mapped[Txt] = mapped_column(ForeignKey("org_person.id"))
     position: Mapped[Txt] = mapped_column(ForeignKey("org_position.code"))
+    # an `ActingKind`
     kind: Mapped[Txt]
-    number: Mapped[Txt]  # ที่ 2145/2567
+    number: Mapped[Txt]  # the official number of the order, such as ที่ 2145/2567
     dated: Mapped[Day | None]  # the date of the order; optional for an absence
     absence_id: Mapped[Ref | None] = mapped_column(index=True)  # the absence that the order covers, if any
     recorded_at: Mapped[Moment]
@@ -310,6 +314,7 @@ class ScopeChange(Base):
     __tablename__ = "org_scope"
 
     id: Mapped[Key]
+    # the code of the area that is served
     serves: Mapped[Txt]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]

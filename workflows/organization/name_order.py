@@ -14,6 +14,7 @@ _VOWEL_FIRST: Final = re.compile("([เแโใไ])([ก-ฮ])")
 _MARKS: Final = "็่้๊๋์"
 """Diacritics that affect the order only of names that are otherwise identical."""
 
+# The first sort code of each class of characters.
 _SPACE = 0x01
 _DIGITS = 0x02
 _LATIN = 0x10
@@ -39,6 +40,7 @@ def name_order(name: str) -> str:
             continue
         letters.append(_sort_code(character))
         marks.append("0")
+    # "00" sorts before every character, so a name comes before the longer names that start with it.
     return f"{''.join(letters)}00{''.join(marks).rstrip('0')}"
 
 

@@ -1,4 +1,8 @@
-"""Searches people by name, position, office or email address, and lists the most likely choices first."""
+"""Searches people by name, position, office or email address, and lists the most likely choices first.
+
+The person pickers of forms use this search. Results come in tiers, which `Among` defines: the likely choices, then the
+people of the given areas, then everybody else. A `Word` is one typed word in its alternative spellings.
+"""
 
 from __future__ import annotations
 
@@ -145,7 +149,7 @@ class SelectablePerson:
 
 @dataclass(frozen=True, slots=True)
 class PeopleSearchResult:
-    """The matching people, likely choices first. `more` is true if a narrower search would show others."""
+    """The matching people, likely choices first. `has_more` is true if a narrower search would show others."""
 
     people: tuple[SelectablePerson, ...]
     more: bool
@@ -162,8 +166,8 @@ def find_people(
 ) -> PeopleSearchResult:
     """Return the selectable people who match parts of a name, position, office or email address, in any order.
 
-    An empty search returns the likely choices and the people of the given areas. Each query reads at most `candidates`
-    matches, which are then sorted, so all pages of one list must pass the same number.
+    An empty search returns the likely choices and the people of the given areas. Each query reads at most
+    `candidate_limit` matches, which are then sorted, so all pages of one list must pass the same number.
     """
     words = split_search_words(text)
     session.flush()
@@ -173,7 +177,8 @@ def find_people(
     nearby_ids = frozenset(person_id for tier in tiers for person_id in tier)
     if words and among.others is not Others.NOBODY:
         tiers.append(_matching_person_ids(connection, words, limit=candidates))
-    listed = (
+    # These people may be found by any part of their details. The others need their full name or email address.
+    browsable_ids = (
         nearby_ids if among.others is Others.BY_NAME else frozenset(person_id for tier in tiers for person_id in tier)
     )
     people = _load_candidates(
@@ -184,10 +189,10 @@ def find_people(
     # Most candidates still match, so few batches need their positions loaded.
     for start in range(0, len(people), 2 * limit):
         batch = _with_posts(connection, people[start : start + 2 * limit], at)
-        matches += _current_matches(session, batch, words, listed=listed)
+        matches += _current_matches(session, batch, words, listed=browsable_ids)
         if len(matches) > limit:
             break
-    return PeopleSearchResult(tuple(matches[:limit]), more=len(matches) > limit or len(listed) >= candidates)
+    return PeopleSearchResult(tuple(matches[:limit]), more=len(matches) > limit or len(browsable_ids) >= candidates)
 
 
 def find_choosable(session: Session, person: str, among: Among, at: dt.datetime) -> SelectablePerson | None:
@@ -225,6 +230,7 @@ def _ranking_key(
     words: Sequence[Word], tiers: Sequence[Collection[str]]
 ) -> Callable[[SelectablePerson], tuple[object, ...]]:
     """Return a sort key that orders by tier, then puts names that begin with the first word first, then by name."""
+    # The tiers are read in reverse, so that a person who is in several gets the first of them.
     tier_by_person = {person: rank for rank, tier in reversed([*enumerate(tiers)]) for person in tier}
 
     def sort_key(candidate: SelectablePerson) -> tuple[object, ...]:
@@ -267,7 +273,7 @@ def _current_matches(
 ) -> Iterator[SelectablePerson]:
     """Yield the people whose current details match the words.
 
-    A person who is not in `listed` matches only by their full name or email address, and the address is hidden.
+    A person who is not in `browsable_ids` matches only by their full name or email address, and the address is hidden.
     """
     position_texts = position_search_texts(session, {post.position for candidate in people for post in candidate.posts})
     typed = {form for word in words for form in word}
@@ -304,7 +310,7 @@ TierQuery = CompoundSelect[str]
 def _tier_queries(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[TierQuery], Mapping[str, object]]:
     """Return the queries for the likely choices and for the people of the given areas, and their parameters.
 
-    With `left`, the queries also find people who have left or have not started yet.
+    With `include_inactive`, the queries also find people who have left or have not started yet.
     """
     values = {
         "persons": among.persons,

@@ -24,7 +24,7 @@ OWNER_ROLES: Final[dict[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """A person's positions. Each subclass says what they allow in one feature.
+    """A person's positions (`groups`, each `role@unit`). Each subclass says what they allow in one feature.
 
     Commands and the worker act as the system, which may do everything.
     """
@@ -44,7 +44,7 @@ class Access:
 
     @property
     def homes(self) -> frozenset[str]:
-        """The units in which the person holds any other position."""
+        """The units of the person's positions other than `offices`, such as their province or cluster."""
         return frozenset(unit for role, unit in map(split_group, self.groups) if role not in OWNER_ROLES.values())
 
     def works_at_or_above(self, unit: str) -> bool:

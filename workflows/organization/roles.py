@@ -39,7 +39,7 @@ class Role:
     """A role of the process.
 
     `title_th` and `title_en` are its holder's title, with `{unit}` for the unit's name. `superior` is the role that is
-    notified when this role's work is late. A `sole` role has only one holder at a time.
+    notified when this role's work is late.
     """
 
     code: str
@@ -229,6 +229,7 @@ WITHOUT_TASKS: Final = frozenset({"auditor"})
 """The read-only roles, which get no steps or tasks."""
 ADMINISTRATOR: Final = "system_admin"
 ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"
+# The position at the national planning agency that opens and reschedules planning cycles.
 CYCLE_DESK: Final = f"nesdc@{NATION}"
 ADDED_LEVELS: Final[Mapping[UnitKind, str]] = {
     UnitKind.PROVINCE: "province_office_head",

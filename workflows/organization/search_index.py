@@ -1,4 +1,7 @@
-"""Maintains the search index of people and units, and prepares search text for comparison with it."""
+"""Maintains the search index of people and units, and prepares search text for comparison with it.
+
+All text is "folded" first: `fold` normalises it, so that differences such as letter case do not affect a match.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +40,7 @@ Word = tuple[str, ...]
 def split_search_words(text: str) -> list[Word]:
     """Split search text into folded words. Personal titles are dropped, unless the text has nothing else."""
     parts = text[:MAX_QUERY_LENGTH].split()
+    # A part is only a title if nothing of it remains when a dummy name (ก) follows and titles are stripped.
     significant_parts = [part for part in parts if split_title(f"{part} ก")[1] != "ก"] or parts
     forms = (tuple(dict.fromkeys((fold(part), fold(split_title(part)[1])))) for part in significant_parts)
     return [word for word in forms if word[0]][:MAX_QUERY_WORDS]

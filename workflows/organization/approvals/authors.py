@@ -1,4 +1,8 @@
-"""Finds who requested and who approved the change that wrote a record."""
+"""Finds who requested and who approved the change that wrote a record of the staff register.
+
+A term is an appointment or an acting order. The module also detects confirmations that may not be independent, because
+one of the two people had gained access to the other's account.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +53,10 @@ def authors_of_changes(session: Session, changes: Sequence[RegisterCorrection]) 
 
 
 def capacities_of_changers(session: Session, changes: Sequence[TermChange]) -> list[str]:
-    """Return the capacity in which each change was made or requested. It is empty if unknown."""
+    """Return the capacity (the user's position) in which each change was made or requested.
+
+    The capacity is empty if it is unknown.
+    """
     requests = _find_requests(session, [(origin_of_record(change.record), _TERM_ACTIONS) for change in changes])
     return [(request or change).capacity for change, request in zip(changes, requests, strict=True)]
 
@@ -86,7 +93,7 @@ def comes_from_request(
 def staffing_requests_at(session: Session, moments: Collection[dt.datetime]) -> set[tuple[str, dt.datetime | None]]:
     """Return the requester and the time of each staffing request applied at one of these moments.
 
-    The lookup is by time because sealed evidence of authority has no request id.
+    The lookup is by time because the evidence of authority that is stored with a decision has no request id.
     """
     query = select(ChangeRequest.asked_by, ChangeRequest.answered_at).where(
         _APPROVED, ChangeRequest.act.in_(_TERM_ACTIONS), ChangeRequest.answered_at.in_(moments)
@@ -150,14 +157,15 @@ def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
         (term.person_id, requester, approver, term.recorded_at)
         for term, (requester, approver) in zip(first_appointments, authors_of(session, first_appointments), strict=True)
     ]
-    if (openings := ACCOUNT_ACCESS_GRANTS.of(session)) is not None:
-        rows = session.execute(openings.where(openings.selected_columns[0].in_(people)))
+    if (grants_query := ACCOUNT_ACCESS_GRANTS.of(session)) is not None:
+        # The first column of the query is the owner of the account.
+        rows = session.execute(grants_query.where(grants_query.selected_columns[0].in_(people)))
         access_events += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
     orders = session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people)))
     terms: list[PositionAppointment | ActingOrder] = [*appointments, *orders]
-    administrators = [term for term in terms if term.position == ADMIN]
+    administrator_terms = [term for term in terms if term.position == ADMIN]
     return [
-        Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrators))
+        Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrator_terms))
         for owner, requester, approver, at in access_events
         if requester in people and requester != owner and approver in {"", requester, owner}
     ]

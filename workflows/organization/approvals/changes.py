@@ -1,4 +1,10 @@
-"""Applies a change of rules or rights, either at once or after a second person has approved it."""
+"""Applies a change of rules or rights, either at once or after a second person has approved it.
+
+The two-person rule lists the actions, such as appointing somebody, that need approval. A command for such an action is
+stored as a `ChangeRequest` with its differences: the before and after values that the approver sees. In a request,
+`act` is the action and `says` is a summary. An empty `kind` marks a request from an earlier release, which stored a web
+form instead of a command.
+"""
 
 from __future__ import annotations
 
@@ -99,6 +105,7 @@ def submit(
         if mode is ApprovalMode.TWO:
             duplicates = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **columns)
             return ChangeOutcome(uow.session.scalar(duplicates.limit(1)) or _QUEUE.add(uow, request), None)
+        # The requester may act alone here, so the request is recorded as approved by the requester.
         request.answered_by = uow.actor.id
         _QUEUE.add(uow, request, waits=False)
         return ChangeOutcome(request, _apply(uow, command, request.id))
@@ -222,6 +229,7 @@ def _request_columns(command: ChangeCommand[Any], rows: Sequence[ApprovalDiffere
 
 def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | None) -> Result:
     uow.session.flush()  # rows get the request id when they are inserted
+    # While the command runs, it may make the writes that the two-person rule guards for its actions.
     with running(command.covers, request_id):
         result = command.apply(uow)
         uow.session.flush()

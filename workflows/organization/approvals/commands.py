@@ -1,4 +1,8 @@
-"""The base classes of approval commands, their registry and their stored form."""
+"""The base classes of approval commands, their registry and their stored form.
+
+A command describes a change as data, so that it can be stored in a request and applied after a second person agrees. A
+`Command` records work that was done on paper, and a `ChangeCommand` changes rules or rights.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ class ApprovalTarget:
     """The unit, subject and title of a command's request."""
 
     unit: str  # The staff of this unit read and confirm the request.
+    # Identifies what the request is about. Only one request per subject can wait at a time.
     subject: str
     title: str
 
@@ -94,7 +99,8 @@ class ChangeCommand(ABC, Generic[Result]):
     """
 
     kind: ClassVar[str]
-    covers: ClassVar[tuple[str, ...]]  # the actions of the two-person rule whose guarded writes it may call
+    # The actions of the two-person rule that the command may perform, such as "appoint".
+    covers: ClassVar[tuple[str, ...]]
     needs_rehearsal: ClassVar[bool] = True  # false if `differences` already raises whatever `apply` would
 
     def check(self, uow: UnitOfWork, /) -> None:
@@ -106,7 +112,11 @@ class ChangeCommand(ABC, Generic[Result]):
         """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""
 
     def as_of(self, value: CodedValue, _asked: dt.date, _today: dt.date, /) -> CodedValue:
-        """Return the value that a requested "after" value may have today without making the request outdated."""
+        """Return what a requested "after" value has become through the passing of days alone.
+
+        For example, a term that was requested to start immediately now starts today. Such a difference does not make
+        the request outdated.
+        """
         return value
 
     def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:

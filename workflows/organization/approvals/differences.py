@@ -62,13 +62,16 @@ def fingerprint(rows: Sequence[ApprovalDifference]) -> str:
 
 @contextmanager
 def dry_run(uow: UnitOfWork) -> Iterator[None]:
-    """Allow guarded writes in a savepoint that is always rolled back. Do not run engine commands in it."""
+    """Run a block in a savepoint that is always rolled back, to find out what it would change.
+
+    The block may make writes that normally need two-person approval. It must not run engine commands.
+    """
     session = uow.session
     session.flush()
     # A rollback leaves its savepoint open, which slows later writes in SQLite. Releasing this outer one closes it.
     with session.connection().begin_nested():
         savepoint = session.begin_nested()
-        info = {
+        saved_session_info = {
             key: copy(value) if isinstance(value, set | dict | list) else value for key, value in session.info.items()
         }
         try:
@@ -78,4 +81,4 @@ def dry_run(uow: UnitOfWork) -> Iterator[None]:
         finally:
             savepoint.rollback()
             session.info.clear()
-            session.info.update(info)
+            session.info.update(saved_session_info)

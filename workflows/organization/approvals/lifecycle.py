@@ -1,4 +1,8 @@
-"""The states, permissions and notifications that all requests for a second person share."""
+"""The states, permissions and notifications that all requests for two-person approval share.
+
+One person submits a request, and another approves or refuses it. The request records the capacity of each, which is the
+position in which they were working.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,8 @@ def load(session: Session, table: type[R], number: int) -> R:
 def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractContextManager[None]:
     """Act as the author of a request, or else as the present actor, with the positions that they hold now."""
     actor = uow.actor if request is None else Actor(request.asked_by, request.capacity)
-    if request is not None and uow.session.get(Person, actor.id) is None:  # a person of the host's own directory
+    # The person is known only to the application that embeds this package.
+    if request is not None and uow.session.get(Person, actor.id) is None:
         actor = replace(actor, groups=frozenset({request.capacity}))
     return uow.acting_as(replace(actor, groups=_current_positions(uow, actor)))
 

@@ -29,6 +29,7 @@ class Request(Base):
     id: Mapped[Key]
     state: Mapped[Txt]
     asked_by: Mapped[Txt]
+    # The position in which the requester was working.
     capacity: Mapped[Txt]
     asked_at: Mapped[Moment]
     answered_by: Mapped[Txt | None]  # None also where a paper record needed no second person

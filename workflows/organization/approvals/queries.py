@@ -1,4 +1,8 @@
-"""Finds approval requests, and decides who may read and confirm them."""
+"""Finds approval requests, and decides who may read and confirm them.
+
+An approval request records work done on paper, or a draft from another system, until a second person confirms it.
+`groups` always means the keys of a user's positions, each of which combines a role and a unit.
+"""
 
 from __future__ import annotations
 

@@ -29,12 +29,14 @@ if TYPE_CHECKING:
 class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
     """Set the actions that need approval. The result names the removals that still wait for a second administrator.
 
-    A removal takes effect only when two people have saved it, so one that is saved alone needs no request.
+    An action is removed from the rule only after two different people have saved the removal. An administrator who is
+    exempt from approval therefore needs no request: their removal stays pending until somebody else saves it too.
     """
 
     kind: ClassVar[str] = "approval_rule"
     covers: ClassVar[tuple[str, ...]] = ("lower_rule",)
 
+    # All actions that are to need approval from now on.
     required: tuple[str, ...]
     reason: str
 

@@ -35,12 +35,14 @@ Record = TypeVar("Record")
 class UndoImport(ChangeCommand[None]):
     """Reverse all of an import. Submit it with `workflows.organization.approvals.changes.submit`."""
 
+    # The kinds of import that this command can undo.
     imports: ClassVar[tuple[ImportKind, ...]]
     covers: ClassVar[tuple[str, ...]] = ()
     needs_rehearsal: ClassVar[bool] = False
 
     import_id: int
     file_name: str = ""  # for the approver; the request is kept longer than the import
+    # The operator's system account, if the undo was started from the command line.
     operator: str = ""
 
     @abstractmethod
@@ -53,7 +55,7 @@ class UndoImport(ChangeCommand[None]):
 
     @abstractmethod
     def written_items(self, uow: UnitOfWork, stored_import: StoredImport, /) -> Mapping[str, str]:
-        """Return the names of the items that the import added or changed, by their keys as in `item_keys`."""
+        """Return the names of the items that the import added or changed, keyed like `StoredImport.item_keys`."""
 
     @abstractmethod
     def reverse(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:

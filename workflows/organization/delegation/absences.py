@@ -1,4 +1,8 @@
-"""Records absences, during which a colleague takes over a person's tasks, reminders and authority."""
+"""Records absences, during which a colleague takes over a person's tasks, reminders and authority.
+
+The substitute gets an acting order for each position that they cover. If the substitute's own appointment ends first,
+the absence is cut short, and the rest of its planned period is uncovered until somebody else takes over.
+"""
 
 from __future__ import annotations
 
@@ -240,6 +244,7 @@ def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -
     holders = select(PositionAppointment.person_id).where(
         PositionAppointment.position.in_(positions), covers(PositionAppointment, at)
     )
+    # An absence that the system ended was cut short, so it may have uncovered days.
     query = select(Absence).where(
         Absence.person_id.in_(holders), overlaps(Absence, at, None) | (Absence.ended_by == SYSTEM.id)
     )

@@ -1,5 +1,8 @@
 """Keeps acting orders and absences within the appointments on which they depend.
 
+A term is an appointment, acting order or absence. A `TermCut` records that a dependent term was shortened, with its
+planned end and the appointment that caused this.
+
 When an appointment ends earlier, their stored end is cut to match. When the appointment is extended again, their end is
 restored, unless it has already passed. This happens in the transaction that changes the appointment, so no worker is
 needed.
@@ -50,6 +53,7 @@ def listen_for_term_changes(notify: NotifyOfNewEnd) -> None:
     """
 
     def before_commit(session: Session) -> None:
+        # Only the engine's transactions store the current time in the session.
         if session.info.get("now") is not None and not session.in_nested_transaction():
             update_dependent_terms(session, notify)
 
@@ -190,33 +194,35 @@ def _latest_possible_end(session: Session, row: DependentTerm, cut: TermCut) -> 
     That is its planned end, or the start of a term that has replaced it in the meantime.
     """
     end = row.valid_to or row.valid_from
-    limits = [cut.planned]
+    end_limits = [cut.planned]
     if isinstance(row, Absence):
         other_starts = select(Absence.valid_from).where(
             Absence.person_id.in_(_people_named_in(row)), Absence.id != row.id
         )
-        limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned)))
+        end_limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned)))
         orders = orders_in_place(
             session, {order.position for order in orders_for_absences(session, [row.id])}, end, cut.planned
         )
-        limits += [order.valid_from for order in orders]
+        end_limits += [order.valid_from for order in orders]
     elif row.absence_id is not None:
         absence = session.get_one(Absence, row.absence_id)
-        limits.append(absence.valid_to if absence.substitute_id == row.person_id else end)
+        end_limits.append(absence.valid_to if absence.substitute_id == row.person_id else end)
     else:
-        in_place = row.kind == ActingKind.IN_PLACE
+        # An order cannot extend into a term that was recorded after the cut and conflicts with it: another term of the
+        # same person in this position or, if the order replaces a missing holder, a new holder or another such order.
+        replaces_holder = row.kind == ActingKind.IN_PLACE
         for table in (PositionAppointment, ActingOrder):
             recorded_since_cut = select(table.valid_from).where(
                 table.position == row.position, table.recorded_at >= cut.at
             )
             conflicts = table.person_id == row.person_id
-            if in_place:
+            if replaces_holder:
                 conflicts |= acts_in_place_of(row.position) if table is ActingOrder else table.valid_from >= end
             exclude_self = [ActingOrder.id != row.id] if table is ActingOrder else []
-            limits += session.scalars(
+            end_limits += session.scalars(
                 recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned))
             )
-    return min((max(end, limit) for limit in limits if limit is not None), default=None)
+    return min((max(end, limit) for limit in end_limits if limit is not None), default=None)
 
 
 def _restore_end(

@@ -92,6 +92,7 @@ class TaskReassignmentJob(TimedDuty):
         recipient: str | None = substitutes_of_absent(uow.session, [holder], uow.now).get(holder, holder)
         if recipient == term.person_id:
             return  # `_reassign_tasks` handles the tasks that this substitute may no longer do.
+        # The absence was cut short when the substitute left, so the holder is in fact still away.
         if recipient == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
             recipient = None
         hand_over_tasks(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)

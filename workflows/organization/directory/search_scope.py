@@ -18,7 +18,10 @@ from workflows.organization.roles import split_group
 
 
 class DirectoryAccess(Access):
-    """Everybody finds their colleagues. Only heads, administrators and auditors open a person's record."""
+    """The parts of the staff directory that a user may see.
+
+    Everybody finds their colleagues. Only heads, administrators and auditors may open a person's record.
+    """
 
     __slots__ = ()
 

@@ -1,4 +1,7 @@
-"""Queries that list and count offices, their staff, and the terms of a person or position."""
+"""Queries that list and count offices, their staff, and the terms of a person or position.
+
+A term is an appointment to a position, or an acting order that lets somebody else do its work for a period.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,6 @@ _TERM_TABLES: Final = (PositionAppointment, ActingOrder)
 class OfficeMember:
     """Somebody who holds a position at an office, today or later."""
 
-    # The id of the appointment.
     appointment_id: int
     person: str
     name: str
@@ -86,6 +88,7 @@ def count_people(session: Session, units: Collection[str], at: dt.datetime) -> M
     members = members.where(ClusterMembership.cluster.in_(units), covers(ClusterMembership, at))
     requested_units = select(Unit.code.label("area"), Unit.code.label("unit")).where(Unit.code.in_({*units} - {NATION}))
     roots = union_all(requested_units, members).subquery()
+    # Pair each requested area with every unit below it, following the parent links recursively.
     inside = select(roots.c.area, roots.c.unit).cte("inside", recursive=True)
     inside = inside.union(select(inside.c.area, Unit.code).join(inside, Unit.parent == inside.c.unit))
     counts_by_area = (

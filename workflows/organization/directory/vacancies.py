@@ -23,7 +23,7 @@ OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor"})
 
 @dataclass(frozen=True, slots=True)
 class Vacancy:
-    """A vacant position. `last` is the name of its previous holder, and `since` is when they left it."""
+    """A vacant position, with the name of its previous holder and the time at which they left it."""
 
     position: str
     unit: str
@@ -54,7 +54,7 @@ def vacancies(
     """Return vacant positions at these units and at the offices of these provinces, by place and unit.
 
     An office in a province counts only if the plan needs its data, because an office that is merely invited can be
-    reached by letter. `ahead` means that `at` is in the future, so that a new holder has to be found.
+    reached by letter. `in_future` means that `at` is in the future, so that a new holder has to be found.
     """
     query = (
         select(Position.code, Position.unit)

@@ -77,6 +77,7 @@ def issue_acting_order(
         OrderRefused: The order has no number, the person already has authority in the position or belongs to another
             office, there is no holder to delegate, or somebody else already acts in the holder's place.
     """
+    # Holders need no approval to name their own substitute for an absence.
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
         enforce_two_person_rule(
             session, actor, "acting_order"

@@ -1,4 +1,8 @@
-"""Registers people, appoints them to positions and ends their appointments. Nothing is ever deleted."""
+"""Registers people, appoints them to positions and ends their appointments. Nothing is ever deleted.
+
+Writes call `enforce_two_person_rule`, which raises an error if the named action needs a second person's approval and
+does not have it. Error messages call an appointment a "holding".
+"""
 
 from __future__ import annotations
 
@@ -146,6 +150,7 @@ class ProposedAppointment:
     start: dt.datetime
     end: dt.datetime | None = None
     title: str = ""
+    # The id of the predecessor's appointment.
     replaces: int | None = None
 
 
@@ -226,6 +231,7 @@ def appoint_all(
     appointments = []
     for proposal in proposals:
         check_period(proposal.start, proposal.end)
+        # All appointments to a single-holder position compete, so their key names no person.
         competing = competing_by_key[proposal.position, "" if roles[proposal.position].sole else proposal.person_id]
         if (existing := _existing_cluster_headship(proposal, competing)) is not None:
             appointments.append(existing)

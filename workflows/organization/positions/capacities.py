@@ -1,4 +1,8 @@
-"""Finds the capacities in which a person may act at a moment, and the people who may act in a position."""
+"""Finds the capacities in which a person may act at a moment, and the people who may act in a position.
+
+A capacity is a position (`governor@TH-52`) that a person holds, or in which an acting order lets them work
+(`governor@TH-52#7`, with the id of the order). The engine calls positions "groups".
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ class Holder:
     position: str  # the candidate group: governor@TH-52
     valid_from: dt.datetime
     valid_to: dt.datetime | None
+    # The id, kind, official number and date of the acting order. They are unset for an appointment.
     order: int | None = None
     kind: ActingKind | None = None
     number: str = ""
@@ -102,6 +107,7 @@ def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Hol
     """
     session.flush()
     rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
+    # The query also reads how often units were renamed, so checking the name cache needs no extra statement.
     for row in rows:
         sync_name_cache(session, row.pop("renamed"))
     return _sorted_holders(rows)

@@ -31,7 +31,7 @@ def appoint_cluster_heads(
 
     A head who is not a previous governor of the province stays in office.
 
-    `end` is called to end the previous governor's appointment as head at a given moment.
+    `end_predecessor` is called to end the previous governor's appointment as head at a given moment.
     """
     for governorship in [
         appointment for appointment in new_appointments if split_group(appointment.position)[0] == _GOVERNOR

@@ -21,7 +21,7 @@ ANONYMISED_NAME_PREFIX: Final = "[บุคคล "
 """The start of the placeholder that replaces an anonymised name."""
 
 FOR_AUDITORS: Final = "audit:"
-"""The prefix of `RegisterCorrection.what` for a change that auditors read, not a column (see `term_history.py`)."""
+"""`RegisterCorrection.what` starts with this if the row logs a change to a term (`term_history.py`), not a column."""
 _NAMES: Final = PreparedOfSome(
     lambda people: (
         select(Person.id, Person.name, RegisterCorrection.recorded_at, RegisterCorrection.before)
@@ -46,7 +46,7 @@ def apply_corrections(
 ) -> list[str]:
     """Set new values on an office, person or appointment, and return the names of the columns that changed.
 
-    `by_list` means that the values come from a staff import, not from a manual correction.
+    `from_staff_import` distinguishes imported values from a manual correction.
     """
     person: str | None = None
     if isinstance(row, PositionAppointment):

@@ -1,5 +1,8 @@
 """Ends the acting orders and absences that depend on an appointment, or finds the absences a new substitute.
 
+A person may substitute for somebody only while they hold a qualifying position, so these "dependent terms" lapse when
+that appointment ends. A position's home unit is the province, cluster or national body to which it belongs.
+
 The command that changes a term sets their ends (`dependent_terms.py`).
 On that day, a periodic job reassigns the tasks (`task_reassignment.py`).
 """
@@ -70,18 +73,21 @@ def orders_ending_with(session: Session, appointment: PositionAppointment, end: 
         select(ActingOrder).where(is_unexpired, is_substitute_order | is_own_order).order_by(ActingOrder.id)
     ).all()
     was_held = end > appointment.valid_from
-    leaves_home = _leaves_home(session, appointment, end, end)
+    leaves_home_unit = _leaves_home(session, appointment, end, end)
 
     def must_end(order: ActingOrder) -> bool:
+        # A substitute's order ends when the absent person no longer holds the position.
         if order.person_id != appointment.person_id:
             return was_held and order.position not in _positions_held(
                 session, appointment.person_id, max(end, order.valid_from)
             )
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
-        without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
-        qualifying = _qualifying_positions(session, [order.position], order, appointment, end, without=without)
+        unavailable_people = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
+        qualifying = _qualifying_positions(
+            session, [order.position], order, appointment, end, without=unavailable_people
+        )
         is_last = (
-            leaves_home
+            leaves_home_unit
             and order.valid_from < end
             and home_unit_of(order.position) == home_unit_of(appointment.position)
         )
@@ -141,12 +147,12 @@ def settle_dependent_terms(
 
 def _absences_left_uncovered(session: Session, appointment: PositionAppointment, end: dt.datetime) -> list[Absence]:
     """Return the absences that a person can no longer cover when their appointment ends."""
-    leaves_home = _leaves_home(session, appointment, end, end)
+    leaves_home_unit = _leaves_home(session, appointment, end, end)
 
     def lapses(absence: Absence) -> bool:
         positions = _positions_held(session, absence.person_id, max(end, absence.valid_from))
         qualifying = _qualifying_positions(session, positions, absence, appointment, end, without={absence.person_id})
-        return _lapses(session, appointment, absence, end, qualifying=qualifying, is_last=leaves_home)
+        return _lapses(session, appointment, absence, end, qualifying=qualifying, is_last=leaves_home_unit)
 
     covered = select(Absence).where(Absence.substitute_id == appointment.person_id, overlaps(Absence, end, None))
     return list(filter(lapses, session.scalars(covered.order_by(Absence.id)).all()))
@@ -163,18 +169,18 @@ def _qualifying_positions(
 ) -> set[str]:
     """Return the positions whose holders may act in `positions`, at the start of `row` or at `end`.
 
-    The ending appointment also counts if it is of the second rank, which may have been eligible only while other people
-    were barred.
+    The ending appointment also counts if its position is a fallback substitute from the office above. It may have been
+    eligible only while the office's own people were barred from signing.
     """
     moments = {row.valid_from, max(end, row.valid_from)}
     qualifying: set[str] = set()
     for position in positions:
         for at in moments:
             qualifying.update(eligible_positions(session, position, at, without=without))
-    second_rank: set[str] = set()
+    fallback_positions: set[str] = set()
     for position in positions:
-        second_rank.update(substitute_ranks_of(session, position, row.valid_from)[1])
-    return qualifying | (second_rank & {appointment.position})
+        fallback_positions.update(substitute_ranks_of(session, position, row.valid_from)[1])
+    return qualifying | (fallback_positions & {appointment.position})
 
 
 def _lapses(

@@ -1,4 +1,4 @@
-"""Ends an appointment, acting order or absence, and works out until when the person could act."""
+"""Ends a term (an appointment, acting order or absence), and works out until when the person could act."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def end_term(
     """End a term at a moment. Ending it at its start, or earlier on the same day, cancels it.
 
     If `now` is after the end, the person could act until `now`, and what they did stays valid. For an end that only
-    results from another end, pass `noted` instead of `now`. Auditors then see `noted` as the time and `cause` as the
-    reason.
+    results from the end of an appointment, pass `logged_at` instead of `now`, and that appointment as `cause`. The
+    term's history shows both.
 
     Raises:
         PeriodRefused: The new end is before the start or after the current end, or no reason is given.
@@ -49,6 +49,7 @@ def end_term(
             f"but got {end.isoformat()}."
         )
     if not isinstance(term, Absence):
+        # Keep the originally planned end, so that ending the term can be undone.
         if term.ended_by is None:
             term.was_until = current_end
         term.acted_until = acted_until(term, end, now or end)

@@ -56,7 +56,11 @@ def _role_by_short_name(name: str, names: RoleNames) -> str:
 
 
 def _only_matching_role(name: str, names_by_role: Mapping[str, Iterable[str]], *, whole: bool) -> str:
-    """Return the role with a name that equals `name` or, unless `whole`, contains it. Return "" unless one matches."""
+    """Return the role with a name that equals `name` or, unless `exact`, contains it.
+
+    Return an empty string if no role or several roles match.
+    """
+    # "ฯ" marks an abbreviated name in Thai.
     folded = fold(name.strip().removesuffix("ฯ"))
     matches = [
         role

@@ -1,4 +1,9 @@
-"""Undoes a mistaken end, transfer, departure or appointment, and corrects job titles and dates."""
+"""Undoes a mistaken end, transfer, departure or appointment, and corrects job titles and dates.
+
+A term is an appointment or an acting order. Terms are never deleted: a cancelled term ends at its own start. A transfer
+has no record of its own. It is recognised by one user having ended one appointment and begun another at the same
+moment.
+"""
 
 from __future__ import annotations
 

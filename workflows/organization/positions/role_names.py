@@ -67,7 +67,8 @@ def role_names(session: Session) -> RoleNames:
         if (role := find_role(row.role)) is not None:
             roles[row.role] = _renamed(role, row)
     names = RoleNames(roles, former)
-    if unit_name_cache is shared_names(session):  # Otherwise this session must not share what it has read.
+    # A session that must not share what it reads gets a new cache from every call.
+    if unit_name_cache is shared_names(session):
         _cache[engine] = (unit_name_cache, names)
     return names
 

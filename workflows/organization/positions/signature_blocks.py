@@ -1,4 +1,7 @@
-"""Builds the lines under a signature: the signer's own post, the kind of acting, and the post they act in."""
+"""Builds the lines under a signature: the signer's own post, the kind of acting, and the post they act in.
+
+The signer's capacity names the position in which they sign, and the acting order if they sign for its holder.
+"""
 
 from __future__ import annotations
 

@@ -18,8 +18,10 @@ from workflows.organization.positions.substitute_rules import changes_after, sub
 from workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group
 from workflows.organization.safeguards.barred_signers import barred_among
 
-_MAX_PEOPLE: Final = 50  # Among this many people, somebody has not written a plan.
-_MAX_ENDS: Final = 10  # An office with more ending terms than this will not be empty soon.
+# Limits the colleagues that are checked. Among this many, at least one is assumed to be allowed to sign.
+_MAX_PEOPLE: Final = 50
+# Limits the future ends that are checked. An office with more of them will not be empty soon.
+_MAX_ENDS: Final = 10
 
 
 def eligible_positions(
@@ -27,8 +29,8 @@ def eligible_positions(
 ) -> tuple[str, ...]:
     """Return the positions whose holders may act in a position, in order of rank.
 
-    Positions of the office above are included only if the office itself has nobody available. People in `without` are
-    not available, nor are people who may not sign in the position because they wrote a plan.
+    Positions of the office above are included only if the office itself has nobody available. That excludes
+    `unavailable_people`, and people who may not sign in the position because they wrote the plan.
     """
     office, above = substitute_ranks_of(session, position, at)
     if not above:

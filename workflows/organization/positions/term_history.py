@@ -1,4 +1,8 @@
-"""Logs every change to the dates of an appointment, acting order or absence, so the original dates are known."""
+"""Logs every change to the dates of a term (an appointment, acting order or absence).
+
+The log lets auditors see the original dates. Each change is a `RegisterCorrection` row whose `what` column holds a tag
+(see `_ChangeTag`). Earlier releases stored only the name of the changed date column there.
+"""
 
 from __future__ import annotations
 
@@ -28,11 +32,16 @@ _IMPORT_OPERATOR: Final = f"{FOR_AUDITORS}operator"
 class TermChangeKind(StrEnum):
     """The kind of change that was made to a term."""
 
+    # The dates were changed.
     DAYS = "other_days"
     ENDED = "ended"
+    # The term ended because the person left the service.
     LEFT = "left_service"
+    # An end was undone.
     TAKEN_BACK = "end_taken_back"
+    # The term was cancelled from its start.
     CALLED_OFF = "called_off"
+    # The absence got another substitute.
     SUBSTITUTE = "other_substitute"
 
 
@@ -47,14 +56,14 @@ class TermDates:
 
 @dataclass(frozen=True, slots=True)
 class TermChange:
-    """A change to a term. Only `record` and `how` are set for an old correction that matches no appointment."""
+    """A change to a term. Only `record` and `kind` are set for an old correction that matches no appointment."""
 
     record: RegisterCorrection
     how: TermChangeKind
     term: AnyTerm | None = None
     before: TermDates | None = None
     after: TermDates | None = None
-    capacity: str = ""  # the capacity of the change's author, if known
+    capacity: str = ""  # the position in which the change's author worked, if known
     cause: int | None = None  # the id of the appointment whose change caused this one
 
 
@@ -64,6 +73,7 @@ class TermCut:
 
     cause: PositionAppointment
     planned: dt.datetime | None
+    # when the term was first shortened
     at: dt.datetime
     ended: RegisterCorrection | None  # the change that set the planned end; None if that was the original end
 
@@ -199,11 +209,11 @@ class TermHistory:
         reinstatements = {(record.person_id, record.recorded_at) for record in records if record.what == "left_at"}
         for record in records:
             if record.what.startswith(FOR_AUDITORS):
-                how, key, capacity, cause = _parse_tag(record)
+                change_kind, key, capacity, cause = _parse_tag(record)
                 self._original_dates[key] = before = _parse_dates(record.before)
                 self._changes[record.id] = TermChange(
                     record=record,
-                    how=how,
+                    how=change_kind,
                     term=terms.get(key),
                     before=before,
                     after=_parse_dates(record.after or ""),
@@ -211,12 +221,12 @@ class TermHistory:
                     cause=cause,
                 )
             elif record.what in _FIELD_BY_DATE_COLUMN:
-                how = (
+                change_kind = (
                     TermChangeKind.TAKEN_BACK
                     if (record.person_id, record.recorded_at) in reinstatements
                     else TermChangeKind.DAYS
                 )
-                self._changes[record.id] = self._legacy_change(record, how, appointments[record.person_id])
+                self._changes[record.id] = self._legacy_change(record, change_kind, appointments[record.person_id])
 
     def entered(self, term: AnyTerm) -> TermDates:
         """Return the dates with which a term was originally entered."""
@@ -231,7 +241,7 @@ class TermHistory:
         return self._changes[record.id]
 
     def _legacy_change(
-        self, record: RegisterCorrection, how: TermChangeKind, appointments: Sequence[PositionAppointment]
+        self, record: RegisterCorrection, change_kind: TermChangeKind, appointments: Sequence[PositionAppointment]
     ) -> TermChange:
         """Match an old correction to its appointment by the date that it set. Records must come newest first."""
         field = _FIELD_BY_DATE_COLUMN[record.what]
@@ -242,13 +252,13 @@ class TermHistory:
             if record.after == str(getattr(self.entered(appointment), field) or "")
         ] or existing
         if len(matches) != 1:
-            return TermChange(record, how)
+            return TermChange(record, change_kind)
         (term,) = matches
         after = self.entered(term) if record.after is None else _with_date(self.entered(term), field, record.after)
         before = _with_date(after, field, record.before)
         # An end that was undone was not the original end.
-        self._original_dates[_key(term)] = after if how is TermChangeKind.TAKEN_BACK else before
-        return TermChange(record, how, term, before, after)
+        self._original_dates[_key(term)] = after if change_kind is TermChangeKind.TAKEN_BACK else before
+        return TermChange(record, change_kind, term, before, after)
 
 
 def _terms_of(session: Session, people: Collection[str | None]) -> Iterator[AnyTerm]:
@@ -263,17 +273,17 @@ def _key(term: AnyTerm) -> str:
 
 def _parse_tag(record: RegisterCorrection) -> _ChangeTag:
     kind_and_key, capacity, cause = [*record.what.removeprefix(FOR_AUDITORS).split("|"), "", ""][:3]
-    how, _colon, key = kind_and_key.partition(":")
-    return _ChangeTag(TermChangeKind(how), key, capacity, int(cause) if cause else None)
+    change_kind, _colon, key = kind_and_key.partition(":")
+    return _ChangeTag(TermChangeKind(change_kind), key, capacity, int(cause) if cause else None)
 
 
-def _with_date(days: TermDates, field: str, iso_text: str) -> TermDates:
+def _with_date(dates: TermDates, field: str, iso_text: str) -> TermDates:
     moment = dt.datetime.fromisoformat(iso_text) if iso_text else None
-    return replace(days, end=moment) if field == "end" else replace(days, start=moment or days.start)
+    return replace(dates, end=moment) if field == "end" else replace(dates, start=moment or dates.start)
 
 
-def _format_dates(days: TermDates) -> str:
-    return f"{days.start.isoformat()}/{days.end.isoformat() if days.end else ''}/{days.substitute}"
+def _format_dates(dates: TermDates) -> str:
+    return f"{dates.start.isoformat()}/{dates.end.isoformat() if dates.end else ''}/{dates.substitute}"
 
 
 def _parse_dates(text: str) -> TermDates:

@@ -1,4 +1,4 @@
-"""Holds queries for facts that only the host application knows, such as who can sign in."""
+"""Holds queries for facts that only the host (the web application) knows, such as who can sign in."""
 
 from __future__ import annotations
 

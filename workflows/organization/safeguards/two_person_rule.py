@@ -1,4 +1,8 @@
-"""The two-person rule, which defines the actions that need a second person's approval."""
+"""The two-person rule, which defines the actions that need a second person's approval.
+
+Each saved version of the rule is a `SecondPersonRule` row. Its `acts` are the actions that need approval, and `known`
+lists all actions that existed when it was saved.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 TWO_PERSON_DEFAULTS: Final = {
-    "repair": True,  # tokens are moved, skipped, repeated or dropped
+    "repair": True,  # moving, skipping, repeating or dropping steps of a running process
     "set_variables": True,
     "retry_incident": False,  # a retry does only what the plan would do anyway
     "cancel": True,
@@ -114,6 +118,7 @@ def actions_needing_approval(session: Session) -> frozenset[str]:
     actions: frozenset[str] = frozenset()
     for rule in saved_rules:
         actions |= _actions_of_rule(rule, session)
+        # Go back until a version by somebody else: what only one person has removed still needs approval.
         if rule.saved_by == SYSTEM.id or rule.saved_by != saved_rules[0].saved_by:
             return actions
     return actions | _default_actions(session)

@@ -1,4 +1,8 @@
-"""Saves the answers to a staff import's questions by content, so that they also apply to the next upload."""
+"""Saves the answers to a staff import's questions by content, so that they also apply to the next upload.
+
+Question keys and answers refer to lines by number (`person:3`, `line:7`). Numbers differ between uploads, so the saved
+form has a hash of the line instead. An unticked line is one that the user excluded in the preview.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
 """Imports a staff list into the register as it was previewed: offices, people and their positions, all or nothing.
 
-A few queries read the register's data about the list's province, however long the list is. The numbers in the result
-add up: each line is a person or a repetition, and each person is a current, future or former holder.
+A staff list is a spreadsheet of a province's employees, and a term is one appointment to a position. `propose` works
+out the changes, and this module writes them. A few queries read the register's data about the province, however long
+the list is.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ _CORRECTABLE_COLUMNS: Final = ("name", "email", "title", "valid_to")
 class StaffImportTotals:
     """Totals for the imported lines.
 
-    `lines` is `people` plus the repetitions in `again`. Each person is in `present`, `coming` or `over`.
+    `lines` equals `people` plus the number of repeated lines. Each person is a current, future or former holder.
     """
 
     lines: int
@@ -74,15 +75,15 @@ def calculate_totals(
     for number, person in lines_and_people:
         first_lines.setdefault(person, number)
     holders = select(PositionAppointment.person_id).where(PositionAppointment.person_id.in_(first_lines))
-    present = set(session.scalars(holders.where(covers(PositionAppointment, now))))
-    coming = set(session.scalars(holders.where(PositionAppointment.valid_from > now))) - present
+    current_holders = set(session.scalars(holders.where(covers(PositionAppointment, now))))
+    future_holders = set(session.scalars(holders.where(PositionAppointment.valid_from > now))) - current_holders
     return StaffImportTotals(
         lines=len(lines_and_people),
         people=len(first_lines),
         positions=len({term.position for term in terms}),
-        present=len(present),
-        coming=len(coming),
-        over=[person for person in first_lines if person not in present and person not in coming],
+        present=len(current_holders),
+        coming=len(future_holders),
+        over=[person for person in first_lines if person not in current_holders and person not in future_holders],
         again=[(number, person) for number, person in lines_and_people if first_lines[person] != number],
     )
 
@@ -112,9 +113,13 @@ class StaffImportResult:
     sum: StaffImportTotals
     people: Sequence[str]
     """The ids of all imported people, whether new or already registered."""
+    # The number of people who were added.
     new: int
+    # The number of registered people whose details or appointments changed.
     changed: int
+    # The number of offices that were created.
     offices: int
+    # The number of appointments that ended because the holder was replaced or is missing from the list.
     ended: int
     readdressed: Sequence[str] = ()
     """The ids of the people whose email address changed."""
@@ -166,7 +171,7 @@ def import_staff_list(
 
     Raises:
         ListChanged: With the same answers, the import would now differ from the preview.
-        QuestionsOpen: The reader has a question about the file.
+        QuestionsOpen: A question about how to read the file is still unanswered.
     """
     require_answered(staff_list.interpretation)
     enforce_two_person_rule(session, actor, "appoint", "dismiss")
@@ -224,7 +229,10 @@ def _make_offices(session: Session, proposal: StaffImportProposal, province: str
 def _ask_for_data(
     session: Session, proposal: StaffImportProposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Make a stakeholder that gets its first staff owe data like a new office, unless somebody has excused it."""
+    """Require plan data from each existing office that gets its first staff, as from a new office.
+
+    This concerns offices that were only invited to consultations so far. An office that a user has excused stays so.
+    """
     codes = {split_group(term.position)[1] for term in proposal.terms if term.written_from(today)}
     staffed = (
         select(PositionAppointment.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
@@ -280,12 +288,11 @@ def _apply_ends_and_titles(
     and the user chose to end it.
     """
     missing_terms = [missing for missing in proposal.gone if missing.id in proposal.ending]
+    # A person who moves leaves when their new appointment starts.
     ends = {
         **proposal.ended,
         **{term.gives_up.id: term.written_from(today) or today for term in proposal.terms if term.gives_up},
-        **{
-            missing.id: proposal.start_times_by_person.get(missing.person, now) for missing in missing_terms
-        },  # no overlap
+        **{missing.id: proposal.start_times_by_person.get(missing.person, now) for missing in missing_terms},
         **{
             term.known.id: term.end
             for term in proposal.terms

@@ -31,4 +31,5 @@ def last_day_in(remark: str) -> dt.date | None:
     day = read_date(match[2]) if match else None
     if match is None or day is None:
         return None
+    # A departure on the first of a month is also read as the first day away.
     return day - dt.timedelta(days=1) if match[1] in _TRANSFER_WORDS or day.day == 1 else day

@@ -16,6 +16,7 @@ from workflows.organization.staff_import.questions import QuestionKind, StaffImp
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 
+# The answers to the question whether the list is complete. The first is also the question's key.
 WHOLE: Final = "whole"
 PART: Final = "part"
 
@@ -33,7 +34,7 @@ class MissingHolder:
 
 def find_missing(
     lines: Sequence[StaffLine],
-    places: PositionMatches,
+    position_matches: PositionMatches,
     people: PeopleMatches,
     terms: ProposedTerms,
     register: RegisterSnapshot,
@@ -47,7 +48,7 @@ def find_missing(
     staff says nothing about them.
     """
     listed = {
-        (listed_person.person.id, places.of_line[number])
+        (listed_person.person.id, position_matches.of_line[number])
         for listed_person in people.listed_people
         if listed_person.person
         for number in listed_person.lines
@@ -59,8 +60,8 @@ def find_missing(
         if not question.answer
         for option in question.options
     }
-    unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in places.of_line}
-    covered_positions = set(places.of_line.values()) - {
+    unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in position_matches.of_line}
+    covered_positions = set(position_matches.of_line.values()) - {
         question.words for question in terms.questions if question.asked is QuestionKind.HOLDER
     }
     current_terms = [term for term in register.terms if term.start <= register.now and term.is_unexpired(register.now)]
@@ -108,7 +109,7 @@ def settle_missing(
     """Return the appointments whose holders count as gone, and the question whether the list is complete.
 
     A list that names only a few of the current holders says nothing about the others, so the user is asked before
-    anybody counts as gone. `is_part` means that the list is known to be partial.
+    anybody counts as gone. Nothing is asked if the list is already known to be partial.
     """
     moved = [holder.term for holder in missing if holder.has_moved]
     others = [holder for holder in missing if not holder.has_moved]

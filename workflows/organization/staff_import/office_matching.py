@@ -1,4 +1,8 @@
-"""Matches each line of a staff list to an office and a role, and proposes offices that do not exist yet."""
+"""Matches each line of a staff list to an office and a role, and proposes offices that do not exist yet.
+
+Lines are identified by their zero-based number. An unclear match becomes a question for the user. The answers are
+strings: `new:<kind>` creates an office, `same:<name>` picks an existing one, and `role:<code>` picks a role.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ from workflows.organization.structure.office_names import ParsedOffice, office_n
 from workflows.organization.structure.similar_offices import similar_offices
 
 NEW_OFFICE_PREFIX: Final = "+"
-"""The prefix of the placeholder code (`mark`) of an office that does not exist yet."""
+"""The prefix of the placeholder code of an office that does not exist yet."""
 OWN: Final = "own"
 """The answer that puts provincial office staff without planning duties into a separate office."""
 
@@ -38,7 +42,7 @@ class NewOffice:
 
 @dataclass(slots=True)
 class PositionMatches:
-    """The positions matched to the lines, with rejected lines (`wrong`), questions and new offices."""
+    """The positions matched to the lines, with the rejected lines, the questions and the new offices."""
 
     of_line: dict[int, str] = field(default_factory=dict)
     """The position of each line, such as `agency@TH-55-A1`, or `agency@+สำนักงานเกษตร` at a new office."""

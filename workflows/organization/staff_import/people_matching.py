@@ -1,4 +1,8 @@
-"""Matches the people in a staff list to the register. Namesakes stay separate, and unclear cases are asked."""
+"""Matches the people in a staff list to the staff register.
+
+Namesakes stay separate, and an unclear match becomes a question for the user. `claimed` always holds the ids of the
+registered people whom a line has already matched.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +20,7 @@ from workflows.organization.staff_import.reasons import LineIssue, StaffImportRe
 from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 from workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 
+# The answer that a listed person is none of the suggested people.
 OTHER: Final = "other"
 _MALE_TITLE: Final = "นาย"
 _TITLES_WITHOUT_SPACE: Final = frozenset({_MALE_TITLE, "นาง", "นางสาว"})
@@ -42,7 +47,7 @@ class ListedPerson:
 
 @dataclass(slots=True)
 class PeopleMatches:
-    """The people in a list, with rejected lines (`wrong`), notes and questions."""
+    """The people in a list, with the rejected lines, notes and questions."""
 
     listed_people: list[ListedPerson] = field(default_factory=list)
     wrong: dict[int, LineIssue] = field(default_factory=dict)

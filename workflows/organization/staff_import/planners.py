@@ -43,9 +43,11 @@ class StaffJobKind(Enum):
     OTHER = auto()
 
 
+# The words that begin the title of a desk job: deputy, head, officer, analyst and so on.
 _DESK: Final = "รอง|หัวหน้า|ผู้|นัก|เจ้าหน้าที่|เจ้าพนักงาน|พนักงานวิเคราะห์|กลุ่มงาน"
 # แผน alone also begins แผนก (section), แผนที่ (map) and แผนไทย (traditional medicine).
 _PLANNING: Final = r"นโยบาย|ยุทธศาสตร์|งบประมาณ|แผน(?:งาน|พัฒนา|และ|ฯ|\s|$)"
+# The titles of people who lead or represent an office, and of their deputies and assistants.
 _HEAD: Final = (
     r"(?:รอง|ผู้ช่วย)?(?:ปลัด|นายอำเภอ|นายก|ประธาน|เลขาธิการ|กรรมการ|อธิการบดี|ผู้แทน|ผู้ประสานงาน"
     r"|(?:ผู้อำนวยการ|หัวหน้า|ผู้จัดการ)(?:สำนักงาน|สำนักปลัด|ส่วนราชการ|หน่วย|หน่วยงาน)?$)"
@@ -158,6 +160,7 @@ class PlannerFinder:
         if len(numbers) == 1:  # a list of contacts: one name for each office
             eligible_jobs.add(StaffJobKind.UNSTATED)
         for number, job in jobs.items():
+            # The user's answer about the line or its group takes precedence over the job title.
             if grant_role_answer(number).items() <= self.answers.items() or self.places.plans.get(
                 number, job in eligible_jobs
             ):

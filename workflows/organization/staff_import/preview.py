@@ -1,4 +1,8 @@
-"""Previews a staff import without writing anything: which lines are new, changed or unclear, and who is gone."""
+"""Previews a staff import without writing anything: which lines are new, changed or unclear, and who is gone.
+
+A staff list is a spreadsheet of a province's employees. `propose` matches its lines to offices, then to people, and
+then to terms (appointments) in the staff register. Whatever is unclear becomes a question for the user.
+"""
 
 from __future__ import annotations
 
@@ -79,11 +83,12 @@ class StaffImportProposal:
     """The new end of each appointment that ends because it has a successor."""
     followed: Sequence[KnownTerm]
     """The same appointments, as the register has them."""
+    # The appointments whose holders the list omits.
     gone: Sequence[KnownTerm]
     ending: Collection[int]
-    """The ids of the appointments in `gone`, whose holders the list omits, that the user chose to end."""
+    """The ids of the missing appointments that the user chose to end."""
     may_leave: Collection[str]
-    """People who leave the service if all their appointments in `gone` end.
+    """People who leave the service if all their missing appointments end.
 
     They are missing from a complete list and hold no other position.
     """
@@ -173,8 +178,8 @@ def propose(
     """Compare a list with the register, using the user's answers and unticked lines."""
     lines = staff_list.lines
     unusable = _unusable_lines(staff_list)
-    places = match_positions(lines, register, choice.answers)
-    positions = {number: position for number, position in places.of_line.items() if lines[number].name}
+    position_matches = match_positions(lines, register, choice.answers)
+    positions = {number: position for number, position in position_matches.of_line.items() if lines[number].name}
     people = match_people(lines, positions, register, choice.answers, typos=_misspelt_duplicates(staff_list))
     usable = {
         number: position
@@ -185,7 +190,7 @@ def propose(
         position for position in set(usable.values()) if not may(_position_for_permission(position, register.province))
     }
     allowed = {number for number, position in usable.items() if position not in barred}
-    planners = PlannerFinder(lines, places, people, register, choice.answers).find(allowed, choice.ending)
+    planners = PlannerFinder(lines, position_matches, people, register, choice.answers).find(allowed, choice.ending)
     granted = {number: position for number, position in usable.items() if number not in planners.skipped}
     terms = find_terms(lines, people.listed_people, granted, register, choice.answers)
     rejections = {
@@ -193,7 +198,7 @@ def propose(
         **planners.wrong,
         **terms.wrong,
         **people.wrong,
-        **places.wrong,
+        **position_matches.wrong,
         **unusable,
         **{
             number: LineIssue(StaffImportReason.NOT_YOURS, "position", usable[number])
@@ -207,7 +212,7 @@ def propose(
                 dict.fromkeys(term.lines, LineIssue(StaffImportReason.NOT_YOURS, "position", term.gives_up.position))
             )
     accepted = [term for term in terms.appointments if term.lines[0] not in rejections]
-    missing = find_missing(lines, places, people, terms, register, barred=barred)
+    missing = find_missing(lines, position_matches, people, terms, register, barred=barred)
     gone, completeness_question = settle_missing(missing, choice.answers, is_part=is_rejected_rows_file(lines))
     states = dict.fromkeys(range(len(lines)), LineState.BACK)
     states.update(dict.fromkeys(planners.skipped.keys() - rejections.keys(), LineState.SKIPPED))
@@ -216,6 +221,7 @@ def propose(
     used_offices = {split_group(term.position)[1] for term in accepted}
     ending = {term.id for term in gone if term.id in choice.ending}
     secretary, appointed = ask_for_secretary(accepted, register, choice.answers, ending={*ending, *terms.ended})
+    # The subject (`words`) of this question is the secretary's position.
     if secretary and not may(secretary.words):
         secretary = replace(secretary, options=(), answer="")
     elif appointed:
@@ -227,15 +233,15 @@ def propose(
         notes={number: note for number, note in people.notes.items() if number in granted and number not in rejections},
         terms=accepted,
         people=[*{id(term.who): term.who for term in accepted}.values()],
-        offices=[office for placeholder, office in places.new.items() if placeholder in used_offices],
+        offices=[office for placeholder, office in position_matches.new.items() if placeholder in used_offices],
         ended=terms.ended,
         followed=[term for term in register.terms if term.id in terms.ended],
         gone=gone,
         ending=ending,
         may_leave=find_leaving(gone, people, register, choice.answers),
-        questions=_sorted_questions(places, people, planners, terms, completeness_question),
+        questions=_sorted_questions(position_matches, people, planners, terms, completeness_question),
         names={office.code: office.name for office in register.offices.values()}
-        | {placeholder: office.name for placeholder, office in places.new.items()},
+        | {placeholder: office.name for placeholder, office in position_matches.new.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
         elsewhere=_other_province(lines, people, register),
@@ -305,7 +311,7 @@ def _other_province(lines: Sequence[StaffLine], people: PeopleMatches, register:
 
 
 def _sorted_questions(
-    places: PositionMatches,
+    position_matches: PositionMatches,
     people: PeopleMatches,
     planners: Planners,
     terms: ProposedTerms,
@@ -313,7 +319,7 @@ def _sorted_questions(
 ) -> list[StaffImportQuestion]:
     """Return all questions, the open ones first."""
     questions = [
-        *places.questions,
+        *position_matches.questions,
         *people.questions,
         *planners.questions,
         *terms.questions,

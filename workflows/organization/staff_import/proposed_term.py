@@ -53,7 +53,7 @@ class ProposedTerm:
 
 @dataclass(slots=True)
 class ProposedTerms:
-    """The appointments that a list proposes, with rejected lines (`wrong`) and questions."""
+    """The appointments that a list proposes, with the rejected lines and the questions."""
 
     appointments: list[ProposedTerm] = field(default_factory=list)
     ended: dict[int, dt.datetime] = field(default_factory=dict)

@@ -51,6 +51,7 @@ def report_of(proposal: StaffImportProposal) -> StaffImportReport:
     return StaffImportReport(
         rejections=[rejection_of(number, proposal) for number in sorted(proposal.whys)],
         appointed=[(term.position, term.who.name) for term in proposal.appointed],
+        # The subject (`words`) of a question about a vacancy is the position.
         vacant=[question.words for question in proposal.vacancies],
         names=proposal.names,
     )

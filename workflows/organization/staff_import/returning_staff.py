@@ -12,7 +12,9 @@ from workflows.organization.staff_import.questions import LEAVE, QuestionKind, S
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 
+# The answer that confirms that the person has returned.
 AGAIN: Final = "again"
+# Takes the place of the end of an appointment that was cancelled, and so has no last day.
 _NEVER: Final = dt.datetime.min.replace(tzinfo=dt.UTC)
 
 
@@ -21,6 +23,7 @@ def ask_for_returns(terms: ProposedTerms, register: RegisterSnapshot, answers: M
     asked_already = {question.key for question in terms.questions}
     for term in terms.appointments:
         person = term.who.person
+        # A "spelling:to" question already asks which last day is right.
         if person is None or term.gives_up or f"spelling:to:{term.lines[0]}" in asked_already:
             continue
         recorded_end = _recorded_end(term, person, register)
@@ -44,6 +47,7 @@ def ask_for_returns(terms: ProposedTerms, register: RegisterSnapshot, answers: M
             reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
             terms.wrong.update(dict.fromkeys(term.lines, LineIssue(reason, "to", term.who.name)))
         elif term.start and AppointmentChangeKind.NEW in term.changes and term.start < recorded_end:
+            # The listed start belongs to the earlier service, so the new appointment starts today.
             term.start = None
 
 

@@ -52,6 +52,7 @@ _OFFICE_PREFIXES: Final = (
 _PARTNERS: Final = "หอการค้า|สภา|สมาคม|ชมรม|มูลนิธิ|เครือข่าย|เหล่ากาชาด"
 _LEADER_TITLES: Final = "ผู้อำนวยการ|หัวหน้า|ผู้จัดการ|ผู้บังคับการ|ผู้บัญชาการ|อธิการบดี|ผู้พิพากษาหัวหน้า"
 _DEPARTMENT: Final = re.compile("กรม|กระทรวง|สำนักงานปลัด(?:กระทรวง|สำนัก)|สำนักนายก")
+# Each pattern matches the title of a head, and its template gives the name of that head's office.
 _OFFICE_FROM_TITLE: Final = tuple(
     (re.compile(pattern), office)
     for pattern, office in (

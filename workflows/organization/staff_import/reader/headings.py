@@ -1,4 +1,8 @@
-"""Recognises the columns of a staff list by their headings or, without headings, by their content."""
+"""Recognises the columns of a staff list by their headings or, without headings, by their content.
+
+A field is the meaning of a column, such as `NAME`. In a tick column, the heading is itself a position or an office, and
+a mark in a row selects it. `SheetColumn.at` is the index of a column.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +70,7 @@ JOB_TITLE_START: Final = re.compile(
     "นัก|หัวหน้า|ผู้|รอง|รักษา|ปฏิบัติหน้าที่|เจ้า|นาย|ปลัด|(?:อนุ)?กรรมการ|เลขา|ประธาน|ที่ปรึกษา|พนักงาน|นิติกร|วิศวกร|คณะทำงาน|สมาชิก"
 )
 """Matches the start of a job title."""
+# Marks headings that must be ignored although a later rule might match them.
 _OTHER: Final = "other"
 
 _HEADING_RULES: Final = (  # The first match wins. Headings are compared without spaces and punctuation.
@@ -145,11 +150,11 @@ def _with_ticks(table: SheetTable) -> SheetTable:
         else {index: text for index, cell in enumerate(first_row.values) if (text := format_cell_value(cell).strip())}
     )
     heading_labels = {column.at: column.levels[-1] for column in table.columns if column.levels}
-    for options, skipped in ((labels_below, 1), (heading_labels, 0)):
-        rows = table.rows[skipped:_SAMPLE_ROWS]
+    for labels, extra_header_rows in ((labels_below, 1), (heading_labels, 0)):
+        rows = table.rows[extra_header_rows:_SAMPLE_ROWS]
         ticks = {}
         has_marks = False
-        for index, option in options.items():
+        for index, option in labels.items():
             field: str | None = None
             if JOB_TITLE_START.match(option):
                 field = "position_tick"
@@ -167,8 +172,8 @@ def _with_ticks(table: SheetTable) -> SheetTable:
                 has_marks |= any(texts)
         if has_marks and len(ticks) > 1:
             columns = [*(column for column in table.columns if column.at not in ticks), *ticks.values()]
-            header_rows = [*table.header_rows, first_row.number] if skipped else [*table.header_rows]
-            return replace(table, columns=columns, rows=table.rows[skipped:], header_rows=header_rows)
+            header_rows = [*table.header_rows, first_row.number] if extra_header_rows else [*table.header_rows]
+            return replace(table, columns=columns, rows=table.rows[extra_header_rows:], header_rows=header_rows)
     return table
 
 
@@ -177,6 +182,7 @@ def table_from_content(sheet: Sheet) -> SheetTable | None:
     fields: dict[int, str] = {}
     for index, field in _infer_fields(sheet.rows[:_SAMPLE_ROWS]).items():
         if index not in sheet.hidden_columns and (field not in fields.values() or field == START):
+            # Of two date columns, the first is the start and the second is the end.
             fields[index] = END if field == START and START in fields.values() else field
     if NAME not in fields.values() or len(fields) < len((NAME, POSITION)):
         return None

@@ -1,7 +1,8 @@
 """Reads the people of one staff list, row by row.
 
 The reader distinguishes people from headings and totals. It also joins a record that is typed over several rows, as on
-a printed page.
+a printed page. A field is the meaning of a column, and a finding is a problem that is reported to the user. The
+`RowTally` records the role of each row and checks the list's own totals.
 """
 
 from __future__ import annotations
@@ -45,8 +46,11 @@ from workflows.imports.readers.values.position_levels import with_level
 from workflows.organization.staff_import.reader import headings as heads
 from workflows.organization.staff_import.reader.records import StaffLine
 
+# Words that continue the text above: "and", "or", a bracket, "province", or a civil service level.
 _CONTINUATION: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
+# "Province" or "district" as part of a head's title, rather than of an office's name.
 _HEAD_OF_AREA: Final = re.compile("(?<!พัฒนา)(?<!สำนักงาน)(?<!ราชการ)(?<!ประจำ)(?:จังหวัด|อำเภอ)")
+# Text that ends with one of these continues in the next row.
 _UNFINISHED: Final = ("และ", "หรือ", "-", "–", "ถึง", "@")
 
 _MAX_QUOTE_LENGTH: Final = 80
@@ -65,8 +69,8 @@ class PeopleReader:
     def __init__(self, table: SheetTable, tally: RowTally) -> None:
         date_columns = [index for field in (heads.START, heads.END, heads.PERIOD) for index in table.of_field(field)]
         table = with_restored_dates(table, date_columns, tally.interpreter)
-        left_out, findings = find_skipped_columns(table)
-        self._left_out = left_out | set(table.sheet.hidden_columns)
+        skipped_columns, findings = find_skipped_columns(table)
+        self._left_out = skipped_columns | set(table.sheet.hidden_columns)
         self.findings = [*findings, *row_findings(table)]
         self._table = table
         self._sheet = table.sheet
@@ -127,8 +131,8 @@ class PeopleReader:
     def _records(self) -> list[SheetRow | str]:
         """Return one row for each record, and between them the offices that group headings name."""
         records: list[SheetRow | str] = []
-        is_signed = False
-        next_number = 0
+        in_signature_block = False
+        row_after_last_record = 0
         hidden = self._sheet.hidden_columns
         for row in self._table.rows:
             texts = {
@@ -138,28 +142,30 @@ class PeopleReader:
             }
             cell_texts = list(texts.values())
             heading = None
-            is_signed = is_signature(cell_texts, is_signed=is_signed) or (
+            in_signature_block = is_signature(cell_texts, is_signed=in_signature_block) or (
                 is_signer(cell_texts) and self._name_columns.isdisjoint(texts)
             )
             if cell_texts and is_total(cell_texts):
                 role = RowRole.TOTAL
             elif (
-                is_signed
+                in_signature_block
                 or is_note(cell_texts)
                 or all(index in self._columns_of(heads.NUMBER) and is_running_number(texts[index]) for index in texts)
             ):
                 role = RowRole.NOTE
-            elif row.number == next_number and (joined_row := self._join_to_previous(records[-1], row, texts)):
+            elif row.number == row_after_last_record and (
+                joined_row := self._join_to_previous(records[-1], row, texts)
+            ):
                 records[-1] = joined_row
-                next_number += 1
+                row_after_last_record += 1
                 continue
             else:
-                heading = self._heading(row, texts, follows_person=row.number == next_number)
+                heading = self._heading(row, texts, follows_person=row.number == row_after_last_record)
                 role = RowRole.HEADING if heading else RowRole.DATA
             role = self._tally.assign(row, role)
             if role is RowRole.DATA:
                 records.append(row)
-                next_number = row.number + 1
+                row_after_last_record = row.number + 1
             elif role is RowRole.HEADING:
                 heading = heading or " ".join(cell_texts)
                 if (is_office(heading) or not self._columns_of(heads.UNIT)) and (office := heading_office(heading)):
@@ -418,8 +424,8 @@ def join_rows(above: SheetRow, row: SheetRow, texts: Mapping[int, str], fields: 
         if is_ditto(text) or is_ditto(before) or field in {heads.NUMBER, heads.TITLE, heads.FIRST}:
             return None
         if field in {heads.NAME, heads.NAME_POSITION}:
-            has_position = {heads.POSITION, heads.POSITION_UNIT}.isdisjoint(fields.values())
-            separator = _name_separator(before, text, is_numbered=is_numbered, has_position=has_position)
+            name_cell_has_position = {heads.POSITION, heads.POSITION_UNIT}.isdisjoint(fields.values())
+            separator = _name_separator(before, text, is_numbered=is_numbered, has_position=name_cell_has_position)
         elif not before:
             separator = None if len(texts) == 1 and (is_office(text) or index == 0) else ""
         else:
