@@ -79,9 +79,7 @@ def issue_acting_order(
     """
     # Holders need no approval to name their own substitute for an absence.
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
-        enforce_two_person_rule(
-            session, actor, "acting_order"
-        )  # Holders need no approval to name their own substitute.
+        enforce_two_person_rule(session, actor, "acting_order")
     get_person(session, person_id)
     get_position(session, position)
     lock_rows(session, select(Position.code).where(Position.code == position))
