@@ -2,6 +2,10 @@
 
 A statement is built once for each query shape and cached. Its parameter values are supplied with each query. In this
 module, a subject is a business key and a step is an element of a process version.
+
+The candidate table has a row for each open task and each candidate name: "u:" plus a user, "g:" plus a group, or "h:"
+plus a user who handed the task to someone else. The parameter `name_0` is the user's own candidate name, and the names
+of their groups follow.
 """
 
 from __future__ import annotations
@@ -55,7 +59,7 @@ class ScanStrategy(Enum):
     The waiting list contains other people's open tasks on subjects for which the user has completed a task.
     """
 
-    HELD = "held"  # By candidate and assignee, in order of urgency.
+    HELD = "held"  # Assigned or claimable tasks, by candidate and assignee, in order of urgency.
     WAITING_BY_SUBJECT = "waiting by subject"  # For users with a short waiting list.
     WAITING_BY_STEP = "waiting by step"  # For long lists, if the requested steps have few open tasks.
     WAITING_BY_URGENCY = "waiting by urgency"  # For long lists: tasks with a due date, then those without.
@@ -104,6 +108,7 @@ class QueryShape(NamedTuple):
     This is a tuple because one page derives and looks up dozens of shapes.
     """
 
+    # The index scan to use.
     walk: ScanStrategy
     limit: int = 0  # The row limit is an SQL literal, because PostgreSQL would otherwise replan every query.
     names: int = 0  # The number of candidate names.
@@ -112,10 +117,13 @@ class QueryShape(NamedTuple):
     ends: bool = False  # The due date has an upper bound.
     dated: bool = True  # Include tasks with a due date.
     undated: bool = True  # Include tasks without a due date.
+    # The list is limited to one process.
     process: bool = False
     search_filter: SearchTerms | None = None
+    # Selects the business keys that are hidden from the user.
     withheld: Select[tuple[str]] | None = None
     already_overdue_filter: CameLate | None = None
+    # The list is limited to one task ID.
     task: bool = False
     after: CursorKind = CursorKind.NOTHING
     ends_soon: bool = False  # More rows match than are requested, so the scan reads only a few.
@@ -170,19 +178,19 @@ def count_statement(shape: QueryShape) -> Prepared:
 
 
 @lru_cache(maxsize=500)
-def counts_by_due(shape: QueryShape, bounds: int) -> Prepared:
+def counts_by_due(shape: QueryShape, bound_count: int) -> Prepared:
     """Return the statement that counts a short list by due date range.
 
     The column `within` numbers the ranges. Range 0 ends at `bound_0`, and the last range contains the tasks that are
     due after all bounds or have no due date.
     """
-    whens = [(T.due_at < _datetime_parameter(f"bound_{position}"), position) for position in range(bounds)]
-    within = case(*whens, else_=bounds).label("within")
+    whens = [(T.due_at < _datetime_parameter(f"bound_{position}"), position) for position in range(bound_count)]
+    within = case(*whens, else_=bound_count).label("within")
     return Prepared(_select_tasks(shape).with_only_columns(within, func.count().label("found")).group_by(within))
 
 
 @lru_cache(maxsize=500)
-def page_and_counts(shape: QueryShape, bounds: int, late_filter: CameLate | None, max_late_count: int) -> Prepared:
+def page_and_counts(shape: QueryShape, bound_count: int, late_filter: CameLate | None, max_late_count: int) -> Prepared:
     """Return the statement that selects a page together with the counts for the whole list.
 
     If finding the page requires scanning the whole list, one scan serves both purposes. In every row, the columns
@@ -192,7 +200,7 @@ def page_and_counts(shape: QueryShape, bounds: int, late_filter: CameLate | None
     tasks = _select_tasks(shape).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
     count_columns = [
         func.count(case((tasks.c.due_at < _datetime_parameter(f"bound_{position}"), 1))).label(f"before_{position}")
-        for position in range(bounds)
+        for position in range(bound_count)
     ]
     if late_filter is not None:
         overdue = select(tasks.c.id).where(
@@ -430,6 +438,7 @@ def _was_offered(shape: QueryShape) -> ColumnElement[bool]:
     Users can see a task that they completed for as long as they remain in its candidate group.
     """
     groups = func.coalesce(T.candidate_groups, "")
+    # Each name loses its "g:" prefix and is searched for, in quotes, in the JSON list of groups.
     names = [func.substr(bindparam(f"name_{index}", type_=Text()), 3) for index in range(1, shape.names)]
     quoted = [literal('"', Text()) + name + literal('"', Text()) for name in names]
     return or_(false(), *(func.replace(groups, name, "") != groups for name in quoted))

@@ -1,4 +1,8 @@
-"""Represents a task list as a database query, and derives queries for a scan, a due date range or a page."""
+"""Represents a task list as a database query, and derives queries for a scan, a due date range or a page.
+
+The shape holds everything that affects the SQL text, and `shape.walk` is the index scan. The waiting list has other
+people's open tasks in cases that the user has worked on, plus the tasks that the user `HANDED` to someone else.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +36,7 @@ class InboxQuery(NamedTuple):
     def to_be_counted(self) -> list[InboxQuery]:
         """The queries whose counts add up to the count of this query."""
         if self.shape.walk is ScanStrategy.WAITING_BY_SUBJECT and self.shape.search_filter is None:
+            # `ends_soon` optimises the scan for reaching its limit early.
             return [InboxQuery(self.shape._replace(ends_soon=True), self.values), self.by(ScanStrategy.HANDED)]
         if self.shape.walk in _WAITING:
             return [*self.segments, self.by(ScanStrategy.HANDED)]

@@ -1,4 +1,8 @@
-"""Lists incidents, retries their jobs after a repair, and resolves them."""
+"""Lists incidents, retries their jobs after a repair, and resolves them.
+
+A job is automatic work. An external job is fetched by a separate worker program, and the engine runs all others itself.
+A job's `wait_id` and `part` locate the waiting step in the instance's saved state.
+"""
 
 from __future__ import annotations
 
@@ -129,6 +133,7 @@ class Incidents:
             job_fields = {
                 "instance_id": instance.id,
                 "definition_id": instance.definition_id,
+                # "anew" makes the job restart the step.
                 "payload": {"anew": True},
             }
             insert_immediate(self._tx, JobKind.CONTINUE, **position, **job_fields, retries=attempts)

@@ -1,4 +1,7 @@
-"""Counts a version's running instances by diagram element, and lists the instances behind each count."""
+"""Counts a version's running instances by diagram element, and lists the instances behind each count.
+
+In the queries, `run` is the instance ID, `late` marks an overdue task, and `stuck` marks an open incident.
+"""
 
 from __future__ import annotations
 
@@ -112,9 +115,11 @@ class InstanceCounts:
         listener_ids = [element.id for element in elements if element.kind in _LISTENER_KINDS]
         running_ids = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_RUNNING_STATES))
 
-        def select_waits(run: Any, element: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
+        def select_waits(instance_column: Any, element_column: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
             flags = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
-            return select(run.label("run"), element.label("element_id"), *flags).where(run.in_(running_ids))
+            return select(instance_column.label("run"), element_column.label("element_id"), *flags).where(
+                instance_column.in_(running_ids)
+            )
 
         is_late = case((_T.due_at < bindparam("now", self._tx.now, type_=_T.due_at.type), 1), else_=0)
         child = _CHILD_INSTANCE.c

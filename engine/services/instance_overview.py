@@ -1,4 +1,7 @@
-"""Counts and lists a version's running instances by groups of elements, including the work of called processes."""
+"""Counts and lists a version's running instances by groups of elements, including called processes.
+
+An instance is `late` if it has an overdue task, and `stuck` if it has an open incident.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +28,7 @@ _J: Final = JobRow.__table__.c
 _S: Final = SubscriptionRow.__table__.c
 _N: Final = IncidentRow.__table__.c
 _RUNNING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+# These events only listen in the background, so an instance does not count as waiting at them.
 _LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
 
@@ -109,6 +113,8 @@ class InstanceOverview:
         running = (_I.definition_id == definition_id, _I.state.in_(_RUNNING))
         child = InstanceRow.__table__.alias("child").c
         member = _I.id if inside is None else child.id
+        # The recursive query `family` pairs each counted instance (`run`) with the instances in its call tree
+        # (`member`). `caller` is the outermost call activity that leads to the member.
         roots = select(_I.id.label("run"), member.label("member"), cast(null(), Text).label("caller")).where(*running)
         if inside is not None:
             roots = roots.where(child.parent_id == _I.id, child.parent_element_id == inside, child.state.in_(_RUNNING))
@@ -130,5 +136,6 @@ class InstanceOverview:
             select_waits(_J).where(OPEN_JOB, _J.element_id.not_in(listeners)),
             select_waits(_S).where(_S.element_id.not_in(listeners)),
             select_waits(_N, incident=_N.id).where(OPEN_INCIDENT),
+            # This row makes an instance count even if it has no task, job, subscription or incident.
             select(family.c.run, family.c.caller, cast(null(), BIG), no_date, cast(null(), BIG)),
         ).subquery()

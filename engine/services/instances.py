@@ -1,4 +1,8 @@
-"""Starts, cancels, suspends and resumes process instances, and reads their variables and tokens."""
+"""Starts, cancels, suspends and resumes process instances, and reads their variables and tokens.
+
+The state of a running instance is stored in several rows, called parts, which the `stepper` module loads and advances.
+In SQL parameters and error messages, a "run" is an instance.
+"""
 
 from __future__ import annotations
 
@@ -208,6 +212,7 @@ class Instances:
     def _set_variables(self, numeric_id: int, valid_variables: dict[str, object], reason: str) -> Instance:
         instance = lock_instance(self._tx, numeric_id)
         instance.ensure_active()
+        # A correction must neither set the result of a protected decision, such as an approval, nor route around it.
         expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
         expect_no_steering(instance, valid_variables)
         instance.record("variables_set", None, {"variables": valid_variables, "reason": reason}, by=self._tx.actor)
@@ -215,6 +220,7 @@ class Instances:
 
         def repair(process: LoadedProcess) -> None:
             process.set_variables(process_id, valid_variables)
+            # Retry the steps that have failed.
             process.take_up()
 
         try:

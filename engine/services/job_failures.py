@@ -68,13 +68,14 @@ def fail_job(
     """Record a failed attempt of a job whose instance is locked. A worker may supply `retries` and `back_off`."""
     decision = decide(
         tx.config,
+        # A worker gives the attempts that remain after this one, and `decide` subtracts this one again.
         retries=job["retries"] if retries is None else retries + 1,
         code=failure.code,
         now=tx.now,
         attempt=job["attempts"],
     )
     due_at = decision.due_at if back_off is None or decision.due_at is None else tx.now + back_off
-    # Safe to store.
+    # Null characters and lone surrogates cannot be stored, so they are replaced.
     message = failure.message[:_MAX_ERROR_LENGTH].replace("\0", "?").encode(errors="replace").decode()
     values = {
         "key": job["id"],

@@ -1,4 +1,9 @@
-"""Executes each kind of internal job. The caller claims the job in the same transaction."""
+"""Executes each kind of internal job. The caller claims the job in the same transaction.
+
+A job either advances an existing instance or starts a new one. Its `wait_id` identifies the point at which the instance
+waits, and `part` names the piece of the saved state that contains that point. A child is an instance that a call
+activity started. An isolated instance is confined to its tenant.
+"""
 
 from __future__ import annotations
 
@@ -73,8 +78,10 @@ def _deliver_message(tx: Transaction, instance: LockedInstance, job: Job, payloa
         return  # The operation that removed the wait has already forwarded the message.
     message = correlation.read_message(tx, message_id)
     variables = stepper.read_variables(message.variables)
+    # An ordinary message must not set the results of protected decisions, such as approvals.
     if tx.ports.reserved is not None and message.name not in tx.ports.reserved.messages:
         variables = without_decisions(instance, [job["element_id"]], variables)
+    # A tenant's message must not set the variables that choose who gets a task.
     ignored = ignored_variables(instance, [job["element_id"]], variables) if message.tenant else set()
     variables = {name: value for name, value in variables.items() if name not in ignored}
     tx.delivering.add(message_id)
@@ -103,6 +110,7 @@ def _deliver_signal(_tx: Transaction, instance: LockedInstance, _job: Job, paylo
 
 
 def _deliver_child_reports(_tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
+    # "told" lists several reports in order. Without it, the payload is the only report.
     for report in payload.get("told") or (payload,):
         if instance.state is not InstanceState.ACTIVE or not stepper.is_waiting(instance, job["wait_id"], job["part"]):
             return  # The parent left the call activity, either concurrently or because of an earlier report.
@@ -122,6 +130,7 @@ def _apply_child_report(
         instance.record("child_completed", job["element_id"], child)
         stepper.advance(instance, lambda process: process.child_completed(wait_id, part, variables), part=part)
         return
+    # "handed" holds the variables that the error or escalation carries.
     event_variables = dict(report.get("handed") or {})
 
     def throw(process: LoadedProcess) -> None:
@@ -167,8 +176,9 @@ def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
 def _start_by_timer(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     next_start_timer(tx, job, payload)
     cause = {"timer": job["element_id"], **_lateness(tx, job)}
-    part = None if job["wait_id"] is None else int(job["wait_id"])
-    _trigger_start_event(tx, job, part, StartTrigger(part or 0, {}, cause))
+    # If a start event needs several triggers, the job's `wait_id` is the index of this timer among them.
+    trigger_index = None if job["wait_id"] is None else int(job["wait_id"])
+    _trigger_start_event(tx, job, trigger_index, StartTrigger(trigger_index or 0, {}, cause))
 
 
 def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
@@ -179,14 +189,14 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
         correlation.return_to_buffer(tx, message_id)
         return
     start = _start_event_of(tx, job)
-    part = parallel_trigger_index(start, EventKind.MESSAGE, message.name)
+    trigger_index = parallel_trigger_index(start, EventKind.MESSAGE, message.name)
     variables = stepper.read_variables(message.variables)
-    # Keep the correlation key even if the variables omit it.
+    # Store the correlation key in its variable (named in `keeps`), even if the message's variables omit it.
     if message.correlation_key and len(start.keeps) == 1:
         variables = {start.keeps[0].target: message.correlation_key, **variables}
     cause = {"message": message.name, "key": message.correlation_key}
     trigger = StartTrigger(
-        part=part or 0,
+        part=trigger_index or 0,
         variables=variables,
         cause=cause,
         message=message_id,
@@ -195,25 +205,25 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
         tenant=message.tenant,
     )
     instance = _trigger_start_event(
-        tx, job, part, trigger, message_name=message.name, message_key=message.correlation_key or None
+        tx, job, trigger_index, trigger, message_name=message.name, message_key=message.correlation_key or None
     )
     if instance is not None:
         correlation.set_receiver(tx, message_id, instance.id)
 
 
 def _start_by_signal(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
-    part = parallel_trigger_index(_start_event_of(tx, job), EventKind.SIGNAL, payload["signal"])
+    trigger_index = parallel_trigger_index(_start_event_of(tx, job), EventKind.SIGNAL, payload["signal"])
     trigger = StartTrigger(
-        part or 0, dict(payload["variables"]), {"signal": payload["signal"]}, tenant=payload.get("tenant", "")
+        trigger_index or 0, dict(payload["variables"]), {"signal": payload["signal"]}, tenant=payload.get("tenant", "")
     )
-    _trigger_start_event(tx, job, part, trigger)
+    _trigger_start_event(tx, job, trigger_index, trigger)
 
 
 def _trigger_start_event(
-    tx: Transaction, job: Job, part: int | None, trigger: StartTrigger, **columns: Any
+    tx: Transaction, job: Job, trigger_index: int | None, trigger: StartTrigger, **columns: Any
 ) -> LockedInstance | None:
     """Start an instance, or store the trigger if the start event is still waiting for other triggers."""
-    if part is not None:
+    if trigger_index is not None:
         return collect_start_trigger(
             tx, job["definition_id"], job["element_id"], len(awaited_by(_start_event_of(tx, job))), trigger
         )

@@ -1,4 +1,11 @@
-"""Leases external jobs to workers for `EngineConfig.lock_duration`, renews leases and accepts results."""
+"""Leases external jobs to workers for `EngineConfig.lock_duration`, renews leases and accepts results.
+
+An external job is a step that a separate worker program performs; `work` is its job type. A job is `held` while its
+instance is suspended. Its `wait_id` and `part` locate the step in the instance's saved state.
+
+A worker must not set the results of protected decisions, such as approvals. A restricted worker must also not change
+"steering" variables, which choose who gets a task.
+"""
 
 from __future__ import annotations
 
@@ -121,20 +128,20 @@ class JobLeases:
 
     def _lease(
         self,
-        work: str,
+        job_type: str,
         worker: str,
         limit: int,
-        lock: dt.timedelta | None,
+        lease_duration: dt.timedelta | None,
         *,
         tenants: Collection[str] | None,
         process_ids: Collection[str] | None,
     ) -> list[dict[str, Any]]:
-        check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
+        check(self._tx, "fetch_jobs", name=job_type, tenants=tenants, process_ids=process_ids)
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
-        until = self._lease_end(lock)
+        until = self._lease_end(lease_duration)
         count = bounded_page_size(self._tx, limit)
-        parameters = {"work": work, "now": self._tx.now, "count": count}
+        parameters = {"work": job_type, "now": self._tx.now, "count": count}
         statement = _select_available_jobs(tenants, process_ids).with_for_update(skip_locked=True)
         while True:  # Look past failed jobs, because an empty result tells the worker that no jobs are left.
             rows = self._tx.connection.execute(statement, parameters).mappings().all()
@@ -300,11 +307,13 @@ class JobLeases:
             fail_job(self._tx, instance, job, JobFailure.of(failure), retries=0)
         return self._save_worker_response(instance, job)
 
-    def _lease_end(self, lock: dt.timedelta | None) -> dt.datetime:
-        check_argument_type("lock", lock, (dt.timedelta, NoneType))
-        if lock is not None and lock < dt.timedelta(0):
-            raise InvalidArgument(f"Expected a lock that is not negative, but got {lock.total_seconds():g} seconds.")
-        return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
+    def _lease_end(self, lease_duration: dt.timedelta | None) -> dt.datetime:
+        check_argument_type("lock", lease_duration, (dt.timedelta, NoneType))
+        if lease_duration is not None and lease_duration < dt.timedelta(0):
+            raise InvalidArgument(
+                f"Expected a lock that is not negative, but got {lease_duration.total_seconds():g} seconds."
+            )
+        return self._tx.now + (self._tx.config.lock_duration if lease_duration is None else lease_duration)
 
     def _check_job(self, action: str, job: Mapping[str, Any], variables: Mapping[str, object] | None = None) -> None:
         target = {"instance_id": job["instance_id"], "element_id": job["element_id"]}

@@ -1,4 +1,8 @@
-"""Finds jobs, runs due jobs and records failures. External jobs are handled in `job_leases`."""
+"""Finds jobs, runs due jobs and records failures. External jobs are handled in `job_leases`.
+
+A job is automatic work, such as firing a timer or delivering a message. The engine runs internal jobs itself, and
+separate worker programs lease external ones. A job is `held` while its instance is suspended.
+"""
 
 from __future__ import annotations
 

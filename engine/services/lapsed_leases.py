@@ -1,4 +1,7 @@
-"""Records expired leases in the history, and opens an incident if a job's lease expires repeatedly."""
+"""Records expired leases in the history, and opens an incident if a job's lease expires repeatedly.
+
+A lease gives one external worker a job for a limited time. It expires (lapses) if the worker reports no result.
+"""
 
 from __future__ import annotations
 

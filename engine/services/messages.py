@@ -70,6 +70,7 @@ class Messages:
         for text in (name, key, message_id or ""):
             _must_be_storable(text)
         check(self._tx, "correlate", name=name, tenants=[tenant], variables=variables or {})
+        # Messages that carry a protected decision, such as an approval, may be sent only from an `as_system` block.
         reserved = self._tx.ports.reserved
         is_authorised = self._tx.actor.id == SYSTEM.id and self._tx.is_delegated
         if reserved is not None and name in reserved.messages and not is_authorised:
@@ -154,14 +155,19 @@ class Messages:
         valid_variables = checked_variables(self._tx, variables)
         instance_ids = []
         for definition_id, element in find_triggered_starts(self._tx, valid_variables):
-            part = parallel_trigger_index(element, EventKind.CONDITIONAL)
+            trigger_index = parallel_trigger_index(element, EventKind.CONDITIONAL)
             cause = {"condition": element.id}
             columns: dict[str, Any] = {"business_key": business_key}
             instance: LockedInstance | None
-            if part is not None:
-                parts = len(element.events)
+            if trigger_index is not None:
+                trigger_count = len(element.events)
                 instance = collect_start_trigger(
-                    self._tx, definition_id, element.id, parts, StartTrigger(part, valid_variables, cause), **columns
+                    self._tx,
+                    definition_id,
+                    element.id,
+                    trigger_count,
+                    StartTrigger(trigger_index, valid_variables, cause),
+                    **columns,
                 )
             else:
                 instance = start_instance(

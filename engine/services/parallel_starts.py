@@ -1,6 +1,7 @@
 """Handles parallel multiple start events, which start an instance only after all their triggers occur.
 
-Each trigger received so far is stored as a held job at the start event. Messages are grouped by correlation key.
+Each trigger received so far is stored as a held job (one that never runs) at the start event. Messages are grouped by
+correlation key.
 """
 
 from __future__ import annotations
@@ -38,7 +39,9 @@ class StartTrigger:
 
     part: int
     variables: Mapping[str, object]
+    # Describes the trigger for the audit entry of the start.
     cause: Mapping[str, object]
+    # The ID of the stored message.
     message: int | None = None
     message_name: str | None = None
     key: str | None = None  # The correlation key of a message.
@@ -57,7 +60,7 @@ def parallel_trigger_index(element: Element, kind: EventKind, name: str | None =
 def collect_start_trigger(
     tx: Transaction, definition_id: int, element_id: str, parts: int, new_trigger: StartTrigger, **columns: Any
 ) -> LockedInstance | None:
-    """Store a trigger, and start an instance once all `parts` triggers have been received.
+    """Store a trigger, and start an instance once all `trigger_count` triggers have been received.
 
     The oldest trigger for each awaited event is used, and the instance receives their combined variables.
 
@@ -71,6 +74,7 @@ def collect_start_trigger(
     rows = tx.connection.execute(_SELECT_STORED_TRIGGERS, {"definition": definition_id, "element": element_id}).all()
     stored_triggers = [(row.id, StartTrigger(**read_payload(row.payload))) for row in rows]
     tenants = dict.fromkeys(trigger.tenant for _, trigger in stored_triggers)
+    # Triggers of different tenants are never combined. A trigger without a tenant counts for all of them.
     groups = (
         [(job_id, trigger) for job_id, trigger in stored_triggers if trigger.tenant in ("", tenant)]
         for tenant in tenants
@@ -89,6 +93,7 @@ def collect_start_trigger(
         variables,
         start_element_id=element_id,
         cause={"events": [trigger.cause for _, trigger in complete_set]},
+        # `max` picks the set's only non-empty tenant, if there is one.
         isolated_in=max(trigger.tenant for _, trigger in complete_set),
         **columns,
     )
@@ -99,7 +104,7 @@ def collect_start_trigger(
 
 
 def _find_complete_set(
-    stored_triggers: Sequence[tuple[int, StartTrigger]], parts: int
+    stored_triggers: Sequence[tuple[int, StartTrigger]], trigger_count: int
 ) -> list[tuple[int, StartTrigger]] | None:
     """Find one trigger for each awaited event, in order of arrival. Messages must share a correlation key."""
     for key in dict.fromkeys(trigger.key for _, trigger in stored_triggers):
@@ -107,7 +112,7 @@ def _find_complete_set(
         for job_id, trigger in stored_triggers:
             if trigger.key in (None, key):
                 triggers_by_part.setdefault(trigger.part, (job_id, trigger))
-        if len(triggers_by_part) == parts:
+        if len(triggers_by_part) == trigger_count:
             return sorted(triggers_by_part.values(), key=lambda pair: pair[0])
     return None
 

@@ -1,4 +1,8 @@
-"""Searches over process versions, instances, elements, user tasks and incidents, with sorting and totals."""
+"""Searches over process versions, instances, elements, user tasks and incidents, with sorting and totals.
+
+An element instance is one visit of a token to an element. The `wait_id` of a task or job begins with the ID of its
+token, which links it to that visit.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,10 @@
 
 Each word can match a step name, the description of a subject (a business key), a task's own name or ID, or a task's
 assignee or candidate groups.
+
+A search has two phases. Each word is first looked up to learn where it has matches, and how many. The list's query then
+gets only the conditions that can match. The `words` columns hold normalised text, and candidate groups are stored with
+the prefix "g:".
 """
 
 from __future__ import annotations
@@ -54,6 +58,7 @@ _C: Final = TaskCandidateRow.__table__.c
 _NAMED: Final = TaskRow.__table__.alias("named")
 _MAX_ID_DIGITS: Final = 18  # The longest number that fits an integer in both databases.
 _MANY_HOLDERS: Final = 500  # Above this many people and groups, their tasks are assumed to be numerous.
+# SQLite's full-text index of the subjects.
 _FTS: Final = table(WORDS_TABLE, column("rowid"))
 MANY_SUBJECTS: Final = 1_000
 """Above this many matching subjects, a list checks each task's subject instead of collecting all matches."""
@@ -93,7 +98,9 @@ class SearchWord(NamedTuple):
     in_names: bool
     subjects: SubjectMatches
     in_tasks: bool = False  # Matches a task's computed name or its ID.
+    # Matches the name of a person who has tasks.
     people: bool = False
+    # Matches the name of a candidate group.
     groups: bool = False
     scattered: bool = False  # Too many tasks match through the three fields above to start from their subjects.
     names_steps: bool = False  # The application has supplied the steps that the word matches.
@@ -125,6 +132,7 @@ class SearchWord(NamedTuple):
 
     def keys(self) -> Select[tuple[str]]:
         """Return a query for the business keys whose open tasks may match, reusing the initial lookup's result."""
+        # The parameter "reach" lists the business keys of all matching subjects and tasks.
         return self._list_parameter("reach")
 
     def steps(self) -> Select[tuple[int, str]]:
@@ -169,6 +177,7 @@ class SearchWord(NamedTuple):
         return or_(*conditions)
 
     def _is_offered(self, task: Any) -> ColumnElement[bool]:
+        """Return the condition that one of a task's candidate groups matches the word."""
         candidate_groups = _select_json_elements(task.candidate_groups, on_sqlite=self.on_sqlite)
         return exists_per_row(
             candidate_groups.where(candidate_groups.selected_columns[0].in_(self._list_parameter("groups"))).correlate(
@@ -222,8 +231,9 @@ class SearchMatches:
             if owner is not None:
                 people = people & owner.people
                 groups = groups & owner.groups
-            is_held = owner is not None or values["is_held"]
-            effective_word = word._replace(people=bool(people and is_held), groups=bool(groups and is_held))
+            # "is_held" says whether the matching people or groups may have open tasks.
+            have_tasks = owner is not None or values["is_held"]
+            effective_word = word._replace(people=bool(people and have_tasks), groups=bool(groups and have_tasks))
             if effective_word.is_nowhere:
                 return None, {}
             terms.append(
@@ -261,6 +271,7 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     ]
     if (named.people or named.groups) and not is_common:
         statements.append(_assignee_matches_statement(MANY_TASKS, on_sqlite=on_sqlite))
+    # `tasks` has the matches by task name or ID, followed by those by assignee or group if they were queried.
     in_names, subjects, *tasks = (
         row or {} for row in first_rows(connection, *((statement, values) for statement in statements))
     )
@@ -282,8 +293,8 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     business_keys = {
         key for matches in (subjects, *tasks) for key in orjson.loads(matches["keys"] or "[]") if key is not None
     }
-    is_held = is_common or any(matches["found"] for matches in tasks[1:])
-    return search_word, named, values | {"keys": subjects["keys"], "reach": _json(business_keys), "is_held": is_held}
+    have_tasks = is_common or any(matches["found"] for matches in tasks[1:])
+    return search_word, named, values | {"keys": subjects["keys"], "reach": _json(business_keys), "is_held": have_tasks}
 
 
 def _parse_task_id(word: str) -> int:

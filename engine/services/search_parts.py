@@ -17,7 +17,9 @@ from engine.store import TaskNameRow
 
 _N: Final = TaskNameRow.__table__.c
 _MIN_PART_LENGTH: Final = 3  # In characters.
+# A run of Thai characters that is long enough for two parts.
 _COMPOUND: Final = re.compile(f"[ก-๎]{{{2 * _MIN_PART_LENGTH},}}")
+# A Thai consonant, or a vowel that is written before its consonant.
 _SYLLABLE_START: Final = re.compile("[ก-ฮเ-ไ]")
 _MAX_NAMES: Final = 200  # Limits the names that contain both the start and the end of a word.
 

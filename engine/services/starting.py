@@ -107,6 +107,9 @@ def start_instance(
 ) -> LockedInstance:
     """Create an instance, run it to its first wait states, and save it.
 
+    `cause` is added to the audit entry of the start. `isolated_in` names a tenant to which the instance is confined.
+    `columns` are further values for the instance's row, such as its business key.
+
     Raises:
         InvalidArgument: The business key is too long or contains characters that cannot be stored.
         StepFailed: The instance cannot be started.

@@ -1,6 +1,7 @@
 """Keeps restricted actors from choosing who gets a task in an instance that others started.
 
-A *steering variable* is one from which a diagram computes an assignee or candidates. See `Tenancy.guards_assignments`.
+A *steering variable* is one from which a diagram computes an assignee or candidates. A restricted actor is one whom the
+application confines to a tenant, such as an external system. See `Tenancy.guards_assignments`.
 """
 
 from __future__ import annotations
@@ -63,7 +64,10 @@ def expect_no_steering_error(
 def ignored_variables(
     instance: LockedInstance, element_ids: Collection[str], variables: Mapping[str, object]
 ) -> set[str]:
-    """Return the variables to remove from a tenant's message or signal. Its sender can no longer get an error."""
+    """Return the steering variables to remove from a tenant's message or signal.
+
+    They are dropped instead of rejected, because at delivery the sender can no longer receive an error.
+    """
     if not (variables and _is_guarded(instance)):
         return set()
     names = steering_variables(instance, variables)
@@ -74,6 +78,7 @@ def ignored_variables(
 
 
 def _is_guarded(instance: LockedInstance) -> bool:
+    """Return whether assignments are protected in this instance. They are not if its root is isolated."""
     tenancy = instance.tx.ports.tenancy
     return tenancy is not None and tenancy.guards_assignments and isolated_starter(instance) is None
 

@@ -1,4 +1,9 @@
-"""Searches drafts and deployed versions for stuck paths, together with the processes that they call."""
+"""Searches drafts and deployed versions for stuck paths, together with the processes that they call.
+
+A stuck path is a sequence of steps after which an instance can never finish. A proposal is a draft that awaits
+approval. In this module, a `version` is either the integer ID of a deployed version or the process ID of a draft's
+process. A `ProcessSource` is the input of the search: a process with its forms, decision tables and called processes.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +39,8 @@ _MAX_CALL_DEPTH: Final = 8
 def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes_back: bool) -> list[Problem]:
     """Apply the stricter rules for proposals to a validation result. See `Deployments.check_proposed`."""
     ports = tx.ports
+    # These warnings become errors: those that need a justification and, except in a rollback, paths without an end
+    # event (`OPEN_WAYS`) and the rules that the application does not approve.
     blocking_rules = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
     problems = [
         replace(problem, severity=Severity.ERROR) if problem.rule in blocking_rules else problem

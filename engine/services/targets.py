@@ -1,4 +1,7 @@
-"""Describes what a command acts on, for a policy that restricts some actors more closely than by operation."""
+"""Describes what a command acts on, so that a permission policy can check more than the action.
+
+For example, a policy can allow an external system to start only certain processes, and only in its own tenant.
+"""
 
 from __future__ import annotations
 
@@ -70,6 +73,7 @@ def check_target(tx: Transaction, action: str, *, instance_id: int | str | None 
     definitions: list[int] = []
     if action in _EVENTS:
         definitions += tx.connection.scalars(_STARTS, {"kind": _EVENTS[action], "name": facts["name"]})
+    # Walk up from the instance through its callers to the root instance.
     while instance_id is not None:
         row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
         facts.setdefault("tenants", [row.tenant])

@@ -1,4 +1,8 @@
-"""Reads user tasks by ID, lists them by filter with keyset pagination, and counts them."""
+"""Reads user tasks by ID, lists them by filter with keyset pagination, and counts them.
+
+Candidates, who may claim a task, are stored with the prefix "u:" for a user and "g:" for a group. An instance's saved
+state is split into parts, and the main part, whose name is empty, is called the head.
+"""
 
 from __future__ import annotations
 
@@ -102,6 +106,7 @@ class TaskLists:
 
     def prefetch(self, task_id: str) -> None:
         """Prefetch the result of `get` with the next query, to save a round trip. Only read-only units do this."""
+        # `locks_rows` is true on PostgreSQL.
         if self._tx.read_only and self._tx.locks_rows:
             with suppress(TaskNotFound):
                 TASK_WITH_STATE.ahead(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})

@@ -36,6 +36,7 @@ def recompute_task_name(
         return dict(row)
     if not isinstance(name, str) or not name:
         return dict(row)
+    # `words` is the normalised text for the inbox search.
     name_columns = {"name": name, "words": task_search_text(name, element.name)}
     tx.connection.execute(update(TaskRow).where(TaskRow.id == row["id"]).values(name_columns))
     updated_row = {**row, **name_columns}

@@ -92,6 +92,8 @@ class Reopenings:
         """
         tx = self._tx
         jobs = Jobs(self._tx)
+        # A savepoint does not undo these in-memory lists, so they are cut back by hand. `tx.woken` holds the IDs of the
+        # jobs to run after the commit.
         log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.woken)]
         done_ids: set[int] = set()
         try:

@@ -1,4 +1,8 @@
-"""Claims, releases, assigns and completes user tasks, and changes their due dates and priorities."""
+"""Claims, releases, assigns and completes user tasks, and changes their due dates and priorities.
+
+A command locks the task's instance, checks permission, updates the task, writes an audit entry and emits an event. A
+task's `wait_id` and `part` locate its step in the instance's saved state, which `stepper` advances.
+"""
 
 from __future__ import annotations
 
@@ -135,6 +139,7 @@ class Tasks(TaskLists):
             raise InvalidArgument("Expected the person who gets the task, but got nobody; use release.")
         instance, row = self._lock(task_id)
         check_task(self._tx, "assign", self._view(instance, row), assignee=assignee)
+        # `handed_by` lists the earlier assignees, who keep the task in their waiting lists.
         previous_assignees = list(read_names(row["handed_by"]))
         if row["assignee"]:
             previous_assignees.append(row["assignee"])
@@ -339,6 +344,7 @@ class Tasks(TaskLists):
         tx.prefetch_for_task(parse_id(task_id, TaskNotFound))
         instance, row = self._lock(task_id, opens=True)
         check_task(tx, "complete", self._view(instance, row), variables=variables)
+        # The variables must not set another step's protected decision, nor let a restricted actor choose assignees.
         expect_no_decision(instance, row["element_id"], variables)
         expect_no_steering(instance, variables, row)
         updated_row = self._update_row(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
@@ -379,8 +385,8 @@ class Tasks(TaskLists):
     def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[LockedInstance, dict[str, Any]]:
         """Lock an open task's instance, and return the instance and the task's row.
 
-        Pass `opens` if the command may create tasks, to reserve a task ID in the same round trip. With `active`, the
-        instance must be running.
+        With `may_create_tasks`, a task ID is reserved in the same round trip. With `require_active`, the instance must
+        be running.
         """
         key = parse_id(task_id, TaskNotFound)
         tx = self._tx
@@ -391,6 +397,7 @@ class Tasks(TaskLists):
         if instance is None or row is None:
             raise TaskNotFound(task_id=task_id)
         tx.task_ids += [id_row["id"] for id_row in id_rows if id_row is not None]
+        # The head is the main part of the instance's saved state, which was read with the task.
         instance.head = row.pop("head")
         if not TASK_TRANSITIONS[row["state"]]:
             raise TaskNotActive(

@@ -1,4 +1,8 @@
-"""The steps of a cycle's calendar, which diagrams name in their due dates."""
+"""The steps of a planning cycle's calendar, which diagrams name in their due dates.
+
+A cycle is one round of writing and approving plans. It begins with the circular, the official letter that announces the
+planning criteria. A revision is the yearly update of a five-year plan.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ CALENDAR: Final = (
     CalendarStep("notification", "แจ้งมติเป็นหนังสือเวียน", 187, after="cabinet"),
     CalendarStep("announcement", "ประกาศและเผยแพร่แผน", 210, after="cabinet"),
 )
+# The calendar of annual action plans. From "submission" on, it has the same steps as that of development plans.
 ACTION_CALENDAR: Final = (
     CalendarStep("proposals", "หน่วยงานเสนอโครงการ", 30),
     CalendarStep("ranking", "จัดลำดับโครงการ", 50, after="proposals"),

@@ -7,6 +7,7 @@ from engine import Actor, Task, UnitOfWork
 
 def can_work_on(read: UnitOfWork, task: Task, actor: Actor) -> bool:
     """Return whether a task is open, and the actor holds it or could claim it."""
+    # The permission to save a draft shows that the assignee may still work on the task.
     action = "save_draft" if task.assignee == actor.id else "claim"
     return task.ended_at is None and read.tasks.refusal(action, task, actor) is None
 

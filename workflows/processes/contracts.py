@@ -1,4 +1,7 @@
-"""Contracts, which declare the actions that a feature offers to its diagram and the rules for that diagram.
+"""Contracts, which declare the actions that a feature offers to its diagram and the rules for it.
+
+A feature ships a BPMN process, which an office may edit. A case is one instance of that process, and an outcome is the
+choice with which a user completes a task, such as approve or return.
 
 A contract is plain data. The deploy rule `declared_steps` checks drafts against it, the editor marks its steps, and the
 manual's page on what may be changed is generated from it. Whatever a contract does not require, an office may change.
@@ -108,6 +111,7 @@ class Contract:
         if element is not None and ACTION in element.properties:
             return self.named(element.properties[ACTION])
         by_id = next((action for action in self.actions if action.step == element_id), None)
+        # A service task is matched by its job type, and by its headers if several actions share that type.
         if by_id is None and element is not None and element.work is not None:
             same_job_type = [action for action in self.actions if action.name == element.work.type.text]
             same_headers = (

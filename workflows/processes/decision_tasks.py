@@ -1,4 +1,8 @@
-"""Finds the tasks of a diagram in which a body decides, and the service tasks that record those decisions."""
+"""Finds the tasks of a diagram in which a body decides, and the service tasks that record those decisions.
+
+A body is a committee or official with formal authority over a plan. A user task collects its decision, and a later
+service task stores it. An element's `work` holds the job type and headers of a service task.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ DECISION_INPUTS: Final[Mapping[str, str]] = {
 }
 """Maps a job type to the input that holds its resolution, signature, screening result or announcement."""
 IDENTIFIER: Final = re.compile(r"[^\W\d]\w*")
+# The deciding bodies in the shipped diagrams, by process ID and task ID.
 SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[DecisionBody]]] = {
     (process, element): frozenset(bodies)
     for process, elements, bodies in (
@@ -89,9 +94,9 @@ def decision_variables(process: Process) -> dict[str, set[str]]:
 def last_steps_before(process: Process, service_task_id: str, steps: Collection[str]) -> list[str]:
     """Return the `steps` that are the last on some path to a service task, or all of them if none leads there."""
 
-    def predecessors(here: str) -> list[str]:
-        is_last = here in steps and here != service_task_id
-        return [] if is_last else [flow.source for flow in process.flows.values() if flow.target == here]
+    def predecessors(element_id: str) -> list[str]:
+        is_last = element_id in steps and element_id != service_task_id
+        return [] if is_last else [flow.source for flow in process.flows.values() if flow.target == element_id]
 
     seen = set(walk_from([service_task_id], predecessors))
     return [step for step in steps if step in seen] or list(steps)

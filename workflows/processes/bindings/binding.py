@@ -1,4 +1,9 @@
-"""Starts, finds and stops the process instance of a record, and declares what each action does to the record."""
+"""Starts, finds and stops the process instance of a record, and declares what each action does to it.
+
+A record is a database row of an application feature, and its process instance is called a case. The process is shipped
+with the application, but an office may edit its diagram. The feature therefore refers to steps by their action, a
+stable name that the process's `Contract` declares, and not by element ID.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +52,7 @@ class Binding(Generic[Record]):
     effects: Mapping[Action | None, ActionEffects[Record]] = field(default_factory=dict)
     """The effects by action. Those under None apply to the steps that an office has added."""
     lock: Callable[[ActorContext, Record], object] | None = None  #: Runs before any effect.
+    # Runs when the record's instance ends.
     ended: Callable[[ActorContext, Record, engine.events.InstanceEnded], None] | None = None
     missing: Callable[[Session, Record, Action], Action | None] | None = None
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
@@ -65,7 +71,7 @@ class Binding(Generic[Record]):
     ) -> None:
         """Start a record's instance, and add the record to the session. The caller checks the permission.
 
-        Lists show the case as `subject`, with the name of the unit `whose`, which is `unit` by default.
+        Lists show the case as `subject`, with the name of `displayed_unit`, which is `unit` by default.
         """
         title = shortened(" ".join(subject.split()), MAX_SUBJECT_LENGTH)
         business_key = case_business_key(title, get_unit(uow.session, whose or unit).name_th)
@@ -186,6 +192,7 @@ class Binding(Generic[Record]):
 
 def unit_variables(unit: str) -> dict[str, object]:
     """Return the variables that every bound instance has, with which the editor names the role of a step."""
+    # The secretariat is the position that writes the unit's plan.
     return {"unit": unit, "level": "cluster" if unit in clusters() else "province", "secretariat": planner_of(unit)}
 
 

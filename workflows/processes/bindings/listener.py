@@ -1,4 +1,8 @@
-"""The engine listener that runs the actions of bound processes."""
+"""The engine listener that applies the events of bound processes to their records.
+
+A `Binding` links one kind of database record to the instances of a shipped process. A step can have an action, whose
+effects update the record when its task opens, completes, is cancelled or is reopened.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ _TASK_EVENTS: Final = (
     engine.events.TaskReopened,
     engine.events.TaskMigrated,
 )
+# The reason in the audit log: "Add the data that the new release uses to assign responsibility".
 _ADOPTION_REASON: Final = "เพิ่มข้อมูลที่ระบบรุ่นใหม่ใช้กำหนดผู้รับผิดชอบ"
 _Effect = Callable[[ActorContext, Any, Any], None]
 
@@ -39,13 +44,13 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         engine.before_commit(session, (binding, event.instance_id, "adopt"), partial(adopt, binding, event.instance_id))
     if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
-    acting = ActorContext(session, Actor(event.actor, event.capacity), now)
+    context = ActorContext(session, Actor(event.actor, event.capacity), now)
     if isinstance(event, engine.events.InstanceStarted):
-        starting, record = session.info.get(STARTING, (None, None))
-        if starting and starting.column is binding.column and event.parent_id is None:
+        starting_binding, record = session.info.get(STARTING, (None, None))
+        if starting_binding and starting_binding.column is binding.column and event.parent_id is None:
             binding.link(session, record, event.instance_id)
     elif isinstance(event, engine.events.InstanceEnded):
-        _apply(binding, acting, event, [binding.ended])
+        _apply(binding, context, event, [binding.ended])
         if event.process_id in FEATURE_PROCESSES:
             _review_later(binding, session, event.instance_id)
     else:
@@ -53,7 +58,7 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         if action and isinstance(event, engine.events.TaskCompleted):
             _expect_one_outcome(action, event)
         if effects := binding.effects.get(action):
-            _apply(binding, acting, event, _effects_of(effects, event))
+            _apply(binding, context, event, _effects_of(effects, event))
         if binding.missing or binding.moved:
             _review_later(binding, session, event.instance_id)
 
@@ -79,16 +84,16 @@ def _effects_of(effects: ActionEffects[Any], event: engine.events.TaskEvent) -> 
 
 
 def _apply(
-    binding: Binding[Any], acting: ActorContext, event: engine.events.InstanceEvent, effects: list[_Effect | None]
+    binding: Binding[Any], context: ActorContext, event: engine.events.InstanceEvent, effects: list[_Effect | None]
 ) -> None:
-    record = binding.find(acting.session, event.instance_id) if any(effects) else None
+    record = binding.find(context.session, event.instance_id) if any(effects) else None
     if record is None:
         return
     if binding.lock:
-        binding.lock(acting, record)
+        binding.lock(context, record)
     for effect in filter(None, effects):
-        effect(acting, record, event)
-    acting.session.flush()
+        effect(context, record, event)
+    context.session.flush()
 
 
 def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> None:
@@ -96,7 +101,7 @@ def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> 
 
 
 def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
-    """Run the binding's `moved` callback, and open or close the incidents about missing steps."""
+    """Run the binding's callback for changed tasks, and open or close the incidents about missing steps."""
     record = binding.find(uow.session, instance_id)
     if record is None:
         return

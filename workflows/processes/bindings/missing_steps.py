@@ -1,4 +1,8 @@
-"""Opens an incident when a case lacks a step that its record needs, as under a diagram from an earlier release."""
+"""Opens an incident when a case lacks a step that its record needs, as under an older diagram.
+
+A case is the process instance that a `Binding` links to a database record. An action is the stable name by which a
+feature refers to a step, and the binding's contract says which actions are required.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Brings the running cases of an earlier release under their bindings."""
+"""Upgrades the running cases that an earlier release of the application started.
+
+A case is the process instance that a `Binding` links to a database record.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ _BATCH: Final = 100
 def adopt_running_cases(engine: ProcessEngine, bindings: Iterable[Binding[Any]]) -> None:
     """Add the variables that edited steps use to name their roles, and report the cases that lack a step.
 
-    A second call changes nothing. A suspended case is adopted when it is resumed.
+    A second call changes nothing. A suspended case is upgraded when it is resumed.
     """
     for binding in {binding.contract.process_id: binding for binding in bindings}.values():
         if binding.contract.process_id in FEATURE_PROCESSES:

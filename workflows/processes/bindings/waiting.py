@@ -1,4 +1,8 @@
-"""Reads from the engine what the process instance of a record waits for."""
+"""Reads from the engine what the process instance of a record waits for.
+
+A `Binding` links a feature's database record to that instance, which is called a case. The steps that the feature
+relies on have an action. Steps that an office has added to the diagram have none.
+"""
 
 from __future__ import annotations
 
@@ -80,6 +84,7 @@ def added_decisions(
         return []
     entries = read.history.latest(instance_id, limit=_MAX_DECISIONS, kinds=("task_completed",))
     last_of_task = {entry.details.get("task"): entry for entry in sorted(entries, key=lambda entry: entry.seq)}
+    # A task that is open again was reopened, so its decision no longer counts.
     for step in waiting.steps:
         last_of_task.pop(step.task and step.task.id, None)
     shipped = {action.step for action in binding.contract.actions}

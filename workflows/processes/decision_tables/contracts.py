@@ -1,4 +1,8 @@
-"""The inputs that the application gives each table, and the outputs that it reads. Labels are Thai source texts."""
+"""Declares the inputs that the application gives each DMN decision table, and the outputs that it reads.
+
+Administrators can edit the tables, which hold the rules for budget requests. Amounts are in satang (1/100 baht), and an
+envelope is the amount that a unit can expect. Labels are Thai source texts.
+"""
 
 from __future__ import annotations
 
@@ -34,12 +38,14 @@ class Contract:
     inputs: Mapping[str, Input]
     outputs: Mapping[str, str]  # FEEL types by name. Every rule must produce all of these outputs.
     is_list: bool = False  # Whether any number of rules may match, instead of exactly one.
+    # An extra check of one result.
     accepts: Callable[[OutputRow], bool] = lambda _row: True
     optional_outputs: tuple[str, ...] = ()
     # Labels by input or output, then by code.
     meanings: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
 
 
+# The main kind of work in a project.
 WORKS: Final = {
     UNANSWERED: "ยังไม่ได้ตอบ",
     "construction": "ก่อสร้างหรือปรับปรุง",
@@ -64,6 +70,9 @@ PROJECT_INPUTS: Final = {
     "from_plan": Input("อยู่ในแผนพัฒนา"),
     "level": _LEVEL,
 }
+# The kinds of change to an approved project: 1 edit an ordinary project, 2 cancel one or add one outside the plan, 3
+# edit a flagship project, 4 cancel a flagship or spend its money outside the plan, 5 use leftover money, 6 replace a
+# lapsed budget.
 _CHANGE_CASES: Final = {
     "1": "แก้ไขโครงการที่ไม่ใช่โครงการสำคัญ",
     "2": "ยกเลิกโครงการ หรือเพิ่มโครงการนอกแผน",
@@ -72,6 +81,7 @@ _CHANGE_CASES: Final = {
     "5": "ใช้เงินเหลือจ่าย",
     "6": "ชดเชยงบประมาณที่พับไป",
 }
+# The bodies that can approve such a change.
 _AUTHORITIES: Final = {"committee": "ก.บ.จ. หรือ ก.บ.ก.", "regional": "อ.ก.น.บ. ภาค", "national": "ก.น.บ."}
 CONTRACTS: Final = {
     "saanphaen-eligibility": Contract(

@@ -1,4 +1,8 @@
-"""Loads a table from a deployed version of its process, and evaluates it with the engine."""
+"""Loads a DMN decision table from a deployed version of its process, and evaluates it with the engine.
+
+A table's `key` is its decision ID, its contract lists the inputs and outputs that the application expects, and its
+`Grid` holds the text of its cells.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,8 @@ _DEFINITION, _FILE, _RESOURCE = (
     engine.Base.metadata.tables[name].c for name in ("bpm_process_definition", "bpm_bundle_file", "bpm_resource")
 )
 _TYPES: Final = {"string": (str,), "boolean": (bool,), "number": (int, Decimal)}
-_NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)  # results are sealed, so they must not depend on the time
+# Results are stored in read-only editions of a plan, so they must not depend on the time.
+_NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 _TIME_FUNCTIONS: Final = frozenset({"now", "today"})
 
 

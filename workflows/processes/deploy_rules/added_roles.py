@@ -1,4 +1,7 @@
-"""Checks that the added roles which a diagram names exist in this installation."""
+"""Checks that the added roles which a diagram names exist in this installation.
+
+An added role is one that an administrator created, as opposed to a built-in one. Diagrams name roles as `role@unit`.
+"""
 
 from __future__ import annotations
 
@@ -35,5 +38,6 @@ def added_roles(session: Session, file: str, process: Process, _in_force: Proces
         )
         for step in process.elements.values()
         for role in roles_of(step)
+        # An added role exists here if its name has been recorded at least once.
         if is_added(role) and not renamings_of(session, role, limit=1)
     ]

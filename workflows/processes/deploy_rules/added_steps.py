@@ -1,4 +1,8 @@
-"""Finds the paths that bypass a task which a new version adds."""
+"""Finds the paths that bypass a task which a new version of a process adds.
+
+`in_force` is the currently deployed version. An edge is a `(source ID, target ID)` pair, and the graph searches do not
+follow the edges that are passed to them as blocked.
+"""
 
 from __future__ import annotations
 
@@ -68,20 +72,20 @@ def find_bypassed_steps(
 def repeating_flows(graph: ProcessGraph, step: str) -> list[SequenceFlow]:
     """Return the flows that bring work back to a step after another task. Postponements and returns do not count."""
     process = graph.process
-    closed = graph.leaving(step)
-    earlier = graph.reached(closed)
+    blocked_edges = graph.leaving(step)
+    earlier = graph.reached(blocked_edges)
     tasks = {element.id for element in graph.elements if element.user_task is not None} - earlier
     flows = (process.flows[flow] for flow in process.elements[step].incoming)
     return [
         flow
         for flow in flows
-        if flow.source not in earlier and tasks & graph.leading_to([flow.source], closed)
+        if flow.source not in earlier and tasks & graph.leading_to([flow.source], blocked_edges)
         if flow.condition is None or '"return"' not in flow.condition.text
     ]
 
 
 def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
-    """Find the paths that avoid a new task, which was inserted before `target`."""
+    """Find the paths that avoid a new task."""
     process = graph.process
     common_ids = in_force.elements.keys() & process.elements.keys()
     old_edges, new_edges = (
@@ -90,9 +94,10 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
     sources, targets = (
         nearest_neighbours(step.id, process, common_ids, ahead=is_forward) for is_forward in (False, True)
     )
+    # The target is the existing step before which the task was inserted. The flow that led there is gone.
     target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
-    closed = graph.leaving(step.id) | graph.leaving(target)
-    earlier = graph.reached(closed)
+    blocked_edges = graph.leaving(step.id) | graph.leaving(target)
+    earlier = graph.reached(blocked_edges)
     joining = list[SequenceFlow]()
     repeating = list[SequenceFlow]()
     if target != step.id and not process.elements[target].kind.endswith(("Event", "Gateway")):
@@ -104,17 +109,18 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
             joining.extend(repeating_flows(graph, target))
         else:
             repeating.extend(repeating_flows(graph, target))
-    upstream = earlier & graph.leading_to([step.id], closed)
+    # Find the earlier choices from which a case can end without returning to the new task.
+    upstream = earlier & graph.leading_to([step.id], blocked_edges)
     upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.leaving(element_id)}
     reported = {(flow.source, flow.target) for flow in joining}
-    ending = graph.leading_to(graph.ends(), upstream_edges | reported) - upstream
+    can_end_without_step = graph.leading_to(graph.ends(), upstream_edges | reported) - upstream
     choices = (
         edge
         for element in graph.elements
         if element.id in upstream and element is not step
         for edge in _choices(element, process)
     )
-    branching = [edge for edge in choices if edge[1] in ending and edge not in reported]
+    branching = [edge for edge in choices if edge[1] in can_end_without_step and edge not in reported]
     return Bypass(step, joining, repeating, branching)
 
 

@@ -29,6 +29,7 @@ _TABLE: Final = "called decision"
 _ORDERED_FIELD_TYPES: Final = frozenset({"number", "datetime"})
 _CHECKED_FIELD_TYPES: Final = _ORDERED_FIELD_TYPES | {"textfield", "textarea", "radio", "select"}
 _HANDLES_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
+# Matches a cell of a DMN table that tests for null.
 _CELL_FOR_BLANKS: Final = re.compile(rb"text>\s*(?:not\(\s*)?null\b")
 _ANY_MOMENT: Final = dt.datetime(2000, 1, 1, tzinfo=dt.UTC)
 
@@ -48,9 +49,11 @@ def blank_answers(
     tables_handle_blanks = any(
         _CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn")
     )
-    for element_id, _line, place, text in expressions_read(process, files):
-        is_table = place == _TABLE
-        if not (place.endswith("condition") or (is_table and not tables_handle_blanks)) or _HANDLES_BLANKS.search(text):
+    for element_id, _line, setting_name, text in expressions_read(process, files):
+        is_table = setting_name == _TABLE
+        if not (
+            setting_name.endswith("condition") or (is_table and not tables_handle_blanks)
+        ) or _HANDLES_BLANKS.search(text):
             continue
         names = names_read(text)
         for name in sorted(names & optional.keys()):
@@ -79,6 +82,7 @@ def _optional_answers_of(step: Element, forms: Mapping[str, Field]) -> Iterator[
     if step.user_task is None or step.multi_instance is not None:
         return
     fields = {str(field["key"]): field for field in _optional_in(forms.get(step.user_task.form_id or "", {}))}
+    # All answers become variables, unless output mappings select some of them.
     if step.brings_all or not step.outputs:
         yield from fields.items()
     for mapping in step.outputs:

@@ -1,4 +1,8 @@
-"""Finds the paths that a kind of case can take through a draft, taking the conditions on its flows into account.
+"""Finds the paths that a kind of case can take through a draft, given the conditions on its flows.
+
+A case is an instance of a process that a feature ships, and a draft is an office's edit of that process. A kind of case
+is a set of known variable values. The feature's own steps have an action, which its `Contract` declares; the office's
+added steps have none. An edge is "closed" if the case cannot take it.
 
 Conditions are evaluated with only some variables known. A condition that depends on anything besides the kind of case
 and the outcomes of decisions may go either way.
@@ -26,6 +30,7 @@ KnownValues = Mapping[str, object]
 """Values by variable name. The name of a part of a variable has a dot, as in `committee.outcome`."""
 
 _TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|[()\[\]{}]|\w+')
+# After these FEEL keywords, an `and` or `or` may belong to the construct, so the condition is not split.
 _TAKES_THE_REST: Final = frozenset({"if", "between", "some", "every", "for", "function"})
 _READS_THE_CLOCK: Final = re.compile(r"\b(now|today)\s*\(")
 _ANY_MOMENT: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)

@@ -1,4 +1,6 @@
-"""The handlers and contracts of all areas as data, for checking a diagram without importing the areas.
+"""Stores the handlers and contracts of all feature areas as data, so that a check need not import them.
+
+A handler is the function that a service task calls. A contract lists the steps that a feature needs in its diagram.
 
 `make reference` generates `declarations.json` from `workflows.install`, and a test fails when it is outdated.
 Deployment always uses the areas themselves.

@@ -1,4 +1,9 @@
-"""Refuses a version of a shipped process that breaks the contract which its feature declares."""
+"""Refuses a version of a shipped process that breaks the contract which its feature declares.
+
+Offices may edit the processes that the application ships. A contract names the feature's actions, each of which a step
+performs, and can require their order and roles. A case is one instance of the process, and `CasePaths` computes which
+steps it can reach.
+"""
 
 from __future__ import annotations
 
@@ -133,6 +138,7 @@ def breaches(paths: CasePaths) -> Iterator[Breach]:
     missing = {breach.action: breach for breach in requirement_breaches if breach.rule is NEEDED_STEP_MISSING}
     yield from missing.values() or requirement_breaches  # the other breaches mostly follow from a missing step
     yield from _action_breaches(paths)
+    # `closed` holds the reason why a process may have no steps between its start and its end.
     if reason := paths.contract.closed:
         steps = (step for step in paths.process.elements.values() if step.incoming and step.outgoing)
         yield from (Breach(PROCESS_CLOSED, step.id, reason=reason) for step in steps)
@@ -170,6 +176,7 @@ def order_breach(paths: CasePaths, required: Required) -> Breach | None:
 
 
 def _refusal_breach(paths: CasePaths, required: Required) -> Breach | None:
+    """Return a breach if a case can reach a later step although the required step did not approve it."""
     cases = paths.contract.cases if required.approved else ()
     reached = {step for case in cases for step in paths.reached_when_refused(required.action, case)}
     for step in paths.steps(*required.before):

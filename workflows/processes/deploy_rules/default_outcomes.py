@@ -1,4 +1,9 @@
-"""Refuses a draft in which an outcome newly follows the default flow of another outcome."""
+"""Refuses a draft in which an outcome newly follows the default flow of another outcome.
+
+An outcome is the choice with which a user completes a task. If the flow for "reject" is deleted, for example, a
+rejection would silently take the default flow for "approve". A `Version` is a `(process, files)` pair, and `in_force`
+is the deployed one.
+"""
 
 from __future__ import annotations
 
@@ -52,11 +57,11 @@ def _deleted_flows(new: Process, old: Process, from_forms: set[str]) -> Iterator
         default = new.flows[gateway.default_flow]
         values = re.findall(r'"[^"]*"', text)
         candidates = rewritten | ({text} & {_condition(new.flows[flow_id]) for flow_id in gateway.outgoing})
-        is_named = any(
+        is_still_handled = any(
             results <= set(_RESULT.findall(condition)) and all(value in condition for value in values)
             for condition in candidates
         )
-        if not is_named and default.target != flow.target:
+        if not is_still_handled and default.target != flow.target:
             default_name = default.name or new.elements[default.target].name or default.id
             yield gateway, {"name": flow.name or text, "outcomes": f"`{default_name}`"}
 

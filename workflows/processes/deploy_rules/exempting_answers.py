@@ -1,6 +1,7 @@
 """Finds new form fields that can overwrite a variable which exempts an instance from a legally required step.
 
-Such a change is not visible in the diagram.
+Such a change is not visible in the diagram. A `Version` is a `(process, files)` pair, and `in_force` is the currently
+deployed one.
 """
 
 from __future__ import annotations
@@ -26,11 +27,11 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     old_results = StepResults(*in_force)
     new_results = StepResults(*new)
     tasks = (element.id for element in new[0].elements.values() if element.user_task is not None)
-    added = {
+    newly_exported_answers = {
         task: new_results.own[task] & new_results.outwards[task] - old_results.outwards.get(task, set())
         for task in tasks
     }
-    if not any(added.values()):
+    if not any(newly_exported_answers.values()):
         return []
     old_graph = ProcessGraph(in_force[0])
     new_graph = ProcessGraph(new[0])
@@ -38,7 +39,9 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     for step in (element for element in new[0].elements.values() if element.id in laws):
         exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).names
         exemption_variables |= set(_source_variables(exemption_variables, new[0], new_results))
-        if source := next((task for task, names in added.items() if names & exemption_variables), None):
+        if source := next(
+            (task for task, names in newly_exported_answers.items() if names & exemption_variables), None
+        ):
             facts = {"name": " ".join((step.name or step.id).split()), "law": laws[step.id], "source": source}
             problems.append(REQUIRED_STEP_EXEMPTED.problem(element_id=step.id, file=file, line=step.line, **facts))
     return problems

@@ -1,4 +1,10 @@
-"""Finds where the current version exempts instances from a legally required step, and which steps decide that."""
+"""Finds where the current version exempts instances from a legally required step, and which steps decide that.
+
+An exemption is a gateway flow that lawfully leads around the step. It is identified by its guard: its gateway and its
+condition. Checkpoints are the required steps and the end events. Return points are the elements at which a bypass goes
+back to, or rejoins, the normal path. The "shipped" diagram is the one that comes with the application, and "closed"
+edges are those that a search does not follow.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Names the missing step when a service task fails under a diagram that was deployed before its contract applied."""
+"""Names the missing step when a service task fails under a diagram that was deployed before its contract applied.
+
+A feature's contract lists its actions (the steps that it relies on) and their required order. New versions are checked
+against it at deployment, but older ones may bypass a required step.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Warns when a new version removes the source of a value that a step, flow or decision table still reads."""
+"""Warns when a new version removes the source of a value that a step, flow or decision table still reads.
+
+An answer is the value of a form field. A step exports all its answers and results as variables if it has no output
+mappings or sets `brings_all`, and otherwise only the targets of its mappings. `in_force` is the currently deployed
+version.
+"""
 
 from __future__ import annotations
 
@@ -57,10 +62,10 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     if not supplier_ids and not any(removed_answers.values()):
         return []
     problems: dict[tuple[str, str], Problem] = {}
-    for element_id, line, place, text in expressions_read(*new):
+    for element_id, line, setting_name, text in expressions_read(*new):
         local_names = new_results.own.get(element_id, set())
         names = names_read(text) if supplier_ids or removed_answers.get(element_id) else set()
-        is_output_mapping = place.startswith("output mapping")
+        is_output_mapping = setting_name.startswith("output mapping")
         lost = {name: (RESULT_GONE, supplier_ids[name]) for name in names & supplier_ids.keys() - local_names}
         # The step's own answers get a separate warning. Later readers are reported at their steps.
         if is_output_mapping:
@@ -68,13 +73,14 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
             lost |= dict.fromkeys(names & removed_answers.get(element_id, set()), (ANSWER_GONE, element_id))
         for name, (rule, step) in sorted(lost.items()):
             supplier = in_force[0].elements[step]
-            facts = {"value": name, "name": " ".join((supplier.name or supplier.id).split()), "place": place}
+            facts = {"value": name, "name": " ".join((supplier.name or supplier.id).split()), "place": setting_name}
             problems.setdefault((element_id, name), rule.problem(element_id=element_id, file=file, line=line, **facts))
     return list(problems.values())
 
 
 def _left_empty(process: Process, old_results: StepResults, new_results: StepResults) -> Iterator[tuple[str, str]]:
     """Yield each variable or dotted path that only copies a removed answer, together with its step."""
+    # For each name, the steps that write it and whether they still have a value for it.
     writers: dict[str, list[tuple[str, bool]]] = {}
     for step in process.elements.values():
         local_names = new_results.own[step.id]
@@ -142,7 +148,9 @@ def expressions_read(process: Process, files: Mapping[str, bytes]) -> Iterator[t
 
     The input expressions of a decision table are attributed to the steps that call it.
     """
-    yield from ((element.id, element.line, place, text) for element, place, text in expressions_in(process))
+    yield from (
+        (element.id, element.line, setting_name, text) for element, setting_name, text in expressions_in(process)
+    )
     columns: dict[str, list[str]] = {}
     for name, content in files.items():
         if name.lower().endswith(".dmn"):

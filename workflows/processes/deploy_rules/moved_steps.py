@@ -26,8 +26,8 @@ def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]
     ]
 
 
-def nearest_neighbours(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
-    """Return the nearest elements of `among` after a step, or before it if `ahead` is False."""
+def nearest_neighbours(step: str, process: Process, candidate_ids: Collection[str], *, ahead: bool) -> set[str]:
+    """Return the nearest of `candidate_ids` after a step, or before it if `forward` is False."""
 
     def neighbours(element_id: str) -> list[str]:
         element = process.elements[element_id]
@@ -35,5 +35,5 @@ def nearest_neighbours(step: str, process: Process, among: Collection[str], *, a
         return [flow.target if ahead else flow.source for flow in flows]
 
     return set(
-        walk_from(neighbours(step), lambda element_id: () if element_id in among else neighbours(element_id))
-    ).intersection(among)
+        walk_from(neighbours(step), lambda element_id: () if element_id in candidate_ids else neighbours(element_id))
+    ).intersection(candidate_ids)

@@ -1,4 +1,10 @@
-"""Finds task outcomes that have no effect, because the rest of the process treats them like another outcome."""
+"""Finds task outcomes that have no effect, because the rest of the process treats them like another outcome.
+
+An outcome is the choice with which a user completes a task, such as approve or return. It is an option of the form's
+outcome field. The check computes the variables that each outcome produces, and evaluates the later expressions with
+them. An outcome is "named" if a condition tests for it, and "recordable" if the register of formal decisions knows its
+code. An element with `work` is a service task, which a handler performs.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +51,7 @@ _RECORDABLE: Final = tuple(DecisionOutcome)
 _APPROVING: Final = ("approve", "approve_with_observations", "note")
 _UNKNOWN: Final = "\0"  # an outcome that no condition names
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
+# The JSON of a form, of one of its fields or of one of a field's options.
 Form = Mapping[str, Any]
 Values = dict[str, Any]
 
@@ -52,6 +59,7 @@ Values = dict[str, Any]
 class Stance(StrEnum):
     """The effect that a user expects of an outcome: the case proceeds, is rejected or is sent back."""
 
+    # The members are ordered from the mildest: proceed (`ON`), reject (`NO`) and send back (`BACK`).
     ON = "on"
     NO = "no"
     BACK = "back"
@@ -59,8 +67,10 @@ class Stance(StrEnum):
 
 def stance_of(code: str, label: str) -> Stance:
     """Infer from an outcome's standard code or its label whether it returns, rejects or advances a case."""
+    # The Thai keywords all mean "send back".
     if code in {"return", "revise"} or any(keyword in label for keyword in ("ส่งกลับ", "ตีกลับ", "ส่งคืน")):
         return Stance.BACK
+    # The Thai prefixes mean "not endorsed", "not approved" and "not passed".
     return Stance.NO if code == "reject" or label.startswith(("ไม่เห็นชอบ", "ไม่อนุมัติ", "ไม่ผ่าน")) else Stance.ON
 
 
@@ -148,24 +158,34 @@ class Outcomes:
             return [], []
         options = [option for option in field["values"] if isinstance(option, Mapping)]
         values = [option.get("value") for option in options]
-        unknown, *cases = (self._variables_after_outcome(task, field, value) for value in (_UNKNOWN, *values))
-        names = {name for case in cases for name in case if case[name] != unknown.get(name)}
+        unknown_outcome_variables, *variables_by_option = (
+            self._variables_after_outcome(task, field, value) for value in (_UNKNOWN, *values)
+        )
+        outcome_variables = {
+            name for case in variables_by_option for name in case if case[name] != unknown_outcome_variables.get(name)
+        }
         named = set[int]()
-        closed = set[str]()
-        for element in self._following(task, names, closed):
-            if element is not task and self._overwrites(element, names):
+        flows_closed_to_unknown = set[str]()
+        for element in self._following(task, outcome_variables, flows_closed_to_unknown):
+            if element is not task and self._overwrites(element, outcome_variables):
                 continue
             for flow in element.outgoing:
                 condition = self._process.flows[flow].condition
-                if condition is None or not _reads(text := condition.text, names):
+                if condition is None or not _reads(text := condition.text, outcome_variables):
                     continue
-                otherwise = _evaluate(text, unknown)
-                differing = {index for index, case in enumerate(cases) if _evaluate(text, case) != otherwise}
+                result_for_unknown = _evaluate(text, unknown_outcome_variables)
+                differing = {
+                    index
+                    for index, case in enumerate(variables_by_option)
+                    if _evaluate(text, case) != result_for_unknown
+                }
                 # A condition that also needs other data can be false for every outcome here.
                 named |= differing | {index for index, value in enumerate(values) if f'"{value}"' in text}
-                if differing and otherwise is False:
-                    closed.add(flow)
-            if self._computes_from(element, names) or (element.outgoing and closed.issuperset(element.outgoing)):
+                if differing and result_for_unknown is False:
+                    flows_closed_to_unknown.add(flow)
+            if self._computes_from(element, outcome_variables) or (
+                element.outgoing and flows_closed_to_unknown.issuperset(element.outgoing)
+            ):
                 return options, []
         return [options[index] for index in sorted(named)], [
             option for index, option in enumerate(options) if index not in named
@@ -246,9 +266,12 @@ class Outcomes:
     def _indistinguishable_groups(self, task: Element, field: Form) -> list[list[Form]]:
         """Return the groups of a task's outcomes that no later expression distinguishes."""
         options = [option for option in field["values"] if isinstance(option, Mapping)]
-        cases = [_variables_from_answer(task, {field["key"]: option.get("value")}) for option in options]
-        names = {name for case in cases for name in case if case[name] != cases[0].get(name)}
-        signatures = [""] * len(cases)
+        variables_by_option = [_variables_from_answer(task, {field["key"]: option.get("value")}) for option in options]
+        names = {
+            name for case in variables_by_option for name in case if case[name] != variables_by_option[0].get(name)
+        }
+        # An option's signature is the list of results that the later expressions give for it.
+        signatures = [""] * len(variables_by_option)
         for element in self._following(task, names):
             if element.decision is not None and any(name in self._tables for name in names):
                 return []
@@ -256,7 +279,7 @@ class Outcomes:
                 if any(name in text for name in names):
                     signatures = [
                         f"{signature}{_evaluate(text, case)!r},"
-                        for signature, case in zip(signatures, cases, strict=True)
+                        for signature, case in zip(signatures, variables_by_option, strict=True)
                     ]
             if len(set(signatures)) == len(signatures):
                 return []

@@ -1,4 +1,9 @@
-"""Models a process as a graph, to find the elements that an instance can reach and the bypasses of a step."""
+"""Models a process as a graph, to find the elements that an instance can reach and the bypasses of a step.
+
+The rules that protect required steps use it. A search does not follow the edges that are passed as `closed`.
+Checkpoints are the required steps and the end events, and return points are the elements at which a bypass goes back
+to, or rejoins, the normal path.
+"""
 
 from __future__ import annotations
 
@@ -95,13 +100,19 @@ class ProcessGraph:
         Such a flow can reach an end without the step, and leaves a gateway where another flow leads straight to the
         step.
         """
-        straight = _traverse([step], self._predecessors, lambda _near, neighbour: len(self._successors[neighbour]) == 1)
+        leading_only_to_step = _traverse(
+            [step], self._predecessors, lambda _near, neighbour: len(self._successors[neighbour]) == 1
+        )
         before = self.reached(self.leaving(step))
         for gateway in self.elements:
             flows = [self.process.flows[flow] for flow in gateway.outgoing]
-            if gateway.kind in _CHOOSING and gateway.id in before and any(flow.target in straight for flow in flows):
+            if (
+                gateway.kind in _CHOOSING
+                and gateway.id in before
+                and any(flow.target in leading_only_to_step for flow in flows)
+            ):
                 ending = self.leading_to(self.ends(), self.leaving(step) | self.leaving(gateway.id))
-                yield from (flow for flow in flows if flow.target in ending and flow.target not in straight)
+                yield from (flow for flow in flows if flow.target in ending and flow.target not in leading_only_to_step)
 
     def ends(self) -> set[str]:
         """Return the end events of the process itself, excluding those of sub-processes."""

@@ -1,7 +1,8 @@
 """Checks that a new version keeps the legally required steps and adds no path around them.
 
-A step of the current version is required if it is marked `saanphaen:requiredBy`, either there or in the shipped
-diagram. The paths of the shipped diagram itself are always allowed.
+A step of the current version (`in_force`) is required if it is marked `saanphaen:requiredBy`, either there or in the
+diagram that is shipped with the application. The paths of the shipped diagram itself are always allowed. Throughout
+this module, `laws` holds the IDs of the required steps.
 """
 
 from __future__ import annotations
@@ -77,9 +78,11 @@ _AGAINST_THE_LAW: Final = (
     REQUIRED_STEP_UNIT,
 )
 LAW_RULES: Final = (*_AGAINST_THE_LAW, STEP_WITH_BASIS_GONE)
+# A proposal may break these rules only with a justification, which the approver must confirm.
 NEED_GROUNDS: Final = frozenset(rule.code for rule in _AGAINST_THE_LAW)
 MARK: Final = "saanphaen:requiredBy"
 _BASIS: Final = "saanphaen:legalBasis"
+# Tasks are assigned to `role@unit`. This matches the unit: a literal code, or an expression appended with `+`.
 _UNIT: Final = re.compile(r'@([\w-]*)"?((?:\s*\+\s*[^\s,\])]+)*)')
 _ROLE: Final = re.compile(r"(\w+)@")
 _RECENT: Final = RecentFindings()
@@ -101,8 +104,8 @@ def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
         return rule.problem(element_id=location.id, file=file, line=location.line, name=name, law=law, **facts)
 
     violations = _find_violations(laws, in_force, process) if laws else {}
-    if violations and (lawful := _rerouted_as_shipped(laws, in_force, process)):
-        violations = _find_violations(laws, in_force, process, lawful)
+    if violations and (rerouted_steps := _rerouted_as_shipped(laws, in_force, process)):
+        violations = _find_violations(laws, in_force, process, rerouted_steps)
     removed = (
         element
         for element in in_force.elements.values()
@@ -131,7 +134,7 @@ def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Proc
 
 
 def _find_violations(
-    laws: Collection[str], in_force: Process, process: Process, lawful: Collection[str] = ()
+    laws: Collection[str], in_force: Process, process: Process, rerouted_steps: Collection[str] = ()
 ) -> dict[str, tuple[Rule, dict[str, str]]]:
     """Return the rule that each required step violates. A bypass caused by a move is reported at the moved step."""
     old_graph = ProcessGraph(in_force)
@@ -155,7 +158,7 @@ def _find_violations(
             violations[step] = REQUIRED_STEP_GONE, {"how": _how_gone(old_step, new_step)}
         elif _units(new_step) != _units(old_step) and (fixed_to_a_unit(new_step) or not fixed_to_a_unit(old_step)):
             violations[step] = REQUIRED_STEP_UNIT, {}
-        elif step not in lawful and (bypass := bypass_of(step)):
+        elif step not in rerouted_steps and (bypass := bypass_of(step)):
             causes = (moved_step for moved_step in moved if moved_step != step and not bypass_of(step, [moved_step]))
             blamed = next(causes, step if step in moved else None)
             if blamed is None:
@@ -165,7 +168,7 @@ def _find_violations(
         elif source := Exemptions(step, old_graph, new_graph, laws).find_changed_writer():
             violations[step] = REQUIRED_STEP_EXEMPTED, {"source": source}
         elif (
-            step not in lawful
+            step not in rerouted_steps
             and not moved
             and (source := Exemptions(step, old_graph, new_graph, laws).find_new_overwriter())
         ):
@@ -254,6 +257,7 @@ def _find_bypass(
     exemptions = Exemptions(step, old, new, required)
     old_closed = exemptions.closed_edges(old)
     unguarded = old.reached(old_closed)
+    # Guarded elements are the required steps, ends and service tasks that could be reached only through the step.
     guarded = (
         {element.id for element in old.elements if element.id in required or element.id in ends or element.work}
         - unguarded

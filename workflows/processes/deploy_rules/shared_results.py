@@ -108,6 +108,7 @@ def _results(step: Element, answers: Mapping[str, Collection[str]]) -> set[str]:
 
 
 def _keeps_inside(scope: Element, name: str) -> bool:
+    """Return whether a variable that is written inside a sub-process stays local to it."""
     collects = scope.multi_instance is not None and bool(scope.multi_instance.output_collection)
     return collects or name in scope.data_objects or any(mapping.target == name for mapping in scope.inputs)
 
@@ -146,6 +147,7 @@ def _branch_masks(process: Process, branching: tuple[str, Sequence[str]], links:
             continue
         sources.add(source)
         branches = masks[element_id] = previous_mask | branches
+        # Stop at a join that unites all branches, or that still waits for one of its flows.
         if element.kind in _JOINS and (branches == all_branches or len(sources) < len(element.incoming)):
             continue
         successors = [(process.flows[flow].target, flow) for flow in element.outgoing if flow in process.flows]

@@ -1,4 +1,7 @@
-"""Checks the decision tables of a process before it is deployed.
+"""Checks the DMN decision tables of a process before it is deployed.
+
+A table's contract lists the inputs that the application gives it and the outputs that it reads. `key` is the table's
+decision ID, and a `Grid` holds the text of its cells.
 
 The check refuses a process whose tables the application could not evaluate. It warns about a column that reads a
 misspelling of a value that the process supplies.
@@ -156,6 +159,7 @@ def _unknown_codes(table: CompiledDecisionTable, grid: Grid, file: str) -> Itera
 
 
 def _unread_columns(table: CompiledDecisionTable, grid: Grid) -> dict[str, GridColumn]:
+    """Return the output columns that the application does not read, by name."""
     return {column.text: column for column in grid.outputs if column.text not in {"", *_output_names(table)}}
 
 

@@ -1,5 +1,8 @@
 """The rules that deployment checks on top of the engine's own: known roles, form fields and handlers.
 
+A task goes to a candidate group, written `role@unit`, where a unit is a province, cluster or office. An answer is the
+value of a form field, and an outcome is the choice with which a user completes a task.
+
 The rules also check who gets a task. If an answer decides that, each answer needs a role, and not all may have the same
 one. A step in a process that runs for all units should not be fixed to one unit, which would do the work of every
 other. Resolutions and signatures need a role that has that authority.
@@ -175,11 +178,15 @@ NOT_APPROVED: Final = frozenset(
 )
 """Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
 
+# A date whose year is 2400 to 2699, written as `2570-01-31` or `date(2570, …)`.
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
+# A complete `"role@unit"` string that is not concatenated with anything.
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 _ROLE: Final = re.compile(r"\b(\w+)@")
+# These two parse `if <answer> then <group> else if … else <group>`. The first detects branches without a group, and the
+# second extracts the groups.
 _ANSWER = re.compile(r" then (null else)?")
 _CHOSEN = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
 
@@ -474,5 +481,6 @@ def _unauthorised(process: Process) -> Iterator[tuple[Element, set[str]]]:
         if step.id in bodies and step.user_task is not None and step.user_task.candidate_groups is not None:
             yield step, set(_ROLE.findall(step.user_task.candidate_groups.text)).difference(bodies[step.id])
         elif step.call is not None and step.call.process_id.text == "consultation":
+            # The convener signs the invitation to a consultation, and so needs the authority to sign.
             conveners = " ".join(mapping.source.text for mapping in step.inputs if mapping.target == "convener")
             yield step, set(_ROLE.findall(conveners)).difference(SIGNERS)
