@@ -109,9 +109,8 @@ class Reopenings:
             for log, length in log_lengths:
                 del log[length:]
             tx.forget_events()
-            del tx.locked_instances[
-                instance.id
-            ]  # The cached instance is stale after the rollback and must be reloaded.
+            # The cached instance is stale after the rollback and must be reloaded.
+            del tx.locked_instances[instance.id]
             return False
         return True
 

@@ -58,9 +58,8 @@ def deciding_bodies(process: Process) -> dict[str, frozenset[DecisionBody]]:
         if step.work is None:
             continue
         if (kind := DECISION_INPUTS.get(step.work.type.text)) == "decision":
-            body_code = step.work.headers.get(
-                "body", DecisionBody.CENTRAL_TEAM
-            )  # only the screening has no such header
+            # Only the screening step has no such header.
+            body_code = step.work.headers.get("body", DecisionBody.CENTRAL_TEAM)
             bodies = frozenset(body for body in DecisionBody if body == body_code)
         elif kind in {"signature", "invitation"}:
             bodies = frozenset(_SIGNER_OF.get(process.id, SIGNERS))

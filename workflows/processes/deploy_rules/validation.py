@@ -226,9 +226,8 @@ class KnownRoles:
         problems: list[Problem] = []
         for element in _elements(definitions):
             named_roles = {role for text in _group_expressions(element) for role in _roles_in(text)}
-            unknown = {
-                role for role in named_roles - self._roles if not is_added(role)
-            }  # `added_roles` checks the rest
+            # Roles that an administrator added are checked by `added_roles`.
+            unknown = {role for role in named_roles - self._roles if not is_added(role)}
             read_only_roles = sorted(named_roles & WITHOUT_TASKS)
             problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in read_only_roles]
             problems += [
