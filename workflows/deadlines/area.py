@@ -1,4 +1,8 @@
-"""Declares the commands, listeners and scheduled jobs of the deadlines area."""
+"""Declares the commands, listeners and scheduled jobs of the deadlines feature.
+
+The number in `Ordered` sorts an entry among those of other features. `Duty` is the engine's term for a scheduled job,
+and `provides` supplies the implementations of hooks that other features declare.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Describes a draft's scenarios: whether each still gives its accepted result, and what has changed."""
+"""Describes a draft's scenarios: whether each still gives its accepted result, and what has changed.
+
+A scenario is a saved test run of a process draft, which serves as a regression test.
+"""
 
 from __future__ import annotations
 
@@ -36,14 +39,15 @@ class ScenarioRow:
     name: str
     is_played: bool  # The scenario was replayed with the draft's current files.
     changes: Sequence[str]
+    # Identifies the result that the page shows, so that the user accepts only that result.
     version: str
 
 
 def scenario_lines(read: Reading, draft_id: int) -> list[ScenarioRow]:
     """Return the scenarios of a draft."""
     scenarios = scenarios_of(read.session, draft_id)
-    files = hash_files(read.drafts.files(draft_id)) if scenarios else ""
-    return [_scenario_row(scenario, is_played=scenario.played_with == files) for scenario in scenarios]
+    files_hash = hash_files(read.drafts.files(draft_id)) if scenarios else ""
+    return [_scenario_row(scenario, is_played=scenario.played_with == files_hash) for scenario in scenarios]
 
 
 def undone_lines(read: Reading, definition_id: int) -> list[ScenarioRow]:

@@ -1,6 +1,8 @@
 """Saves test runs as scenarios, and replays them before a draft is proposed or approved.
 
-An administrator decides whether to accept a changed result.
+A test run is a simulation of a process draft, and its script is the list of the tester's moves. A scenario is a saved
+script with its accepted result. An administrator decides whether to accept a changed result. Messages flashed as "due"
+are warnings, and those flashed as "late" are errors.
 """
 
 from __future__ import annotations
@@ -50,11 +52,11 @@ def require_scenarios(draft_id: int) -> None:
     with reading() as read:
         if not scenarios_of(read.session, draft_id):
             return
-        files = hash_files(read.drafts.files(draft_id))
+        files_hash = hash_files(read.drafts.files(draft_id))
         outcomes = play_scenarios(read, draft_id)
 
     def record_outcomes(uow: UnitOfWork) -> bool:
-        store_outcomes(uow.session, outcomes, files)
+        store_outcomes(uow.session, outcomes, files_hash)
         changed = any(scenario.differences for scenario in scenarios_of(uow.session, draft_id))
         return changed and uow.proposals.goes_back_to(draft_id) is None
 
@@ -76,16 +78,19 @@ def keep_scenario(draft_id: int) -> Response:
         if not name:
             flash(_("Nothing was saved: give the scenario a name."), "due")
             return back
-        files = hash_files(read.drafts.files(draft_id))
+        files_hash = hash_files(read.drafts.files(draft_id))
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
+                # Keep only the moves that could be replayed.
                 script = stored_run.script.upto(len(trial_run.done))
                 outcome = outcome_of(trial_run, script)
         except DeploymentRejected:
             return back
     try:
         is_saved = transact(
-            lambda uow: save_scenario(uow.session, draft_id, name, script, outcome, files=files, by=person, now=uow.now)
+            lambda uow: save_scenario(
+                uow.session, draft_id, name, script, outcome, files=files_hash, by=person, now=uow.now
+            )
         )
     except ScenarioNameTaken as error:
         flash(f"“{name}”: {specific_error_message(error)}", "due")

@@ -1,4 +1,7 @@
-"""The page that sets what an automatic step returns in a test run. The default is an example."""
+"""The page that sets what an automatic step returns in a test run (a simulation of a process draft).
+
+A test run calls no real services, so each automatic step returns an example unless the tester overrides it.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +52,7 @@ def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tup
         if stored_run is None:
             return redirect_to_changed_trial_run(draft_id)
         answers = {**stored_run.script.answers}
+        # The `usual` button restores the example.
         if request.form.get("usual"):
             answers.pop(element_id, None)
         else:
@@ -65,8 +69,8 @@ def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tup
 
 
 def _render_page(stored_run: StoredTrialRun, element_id: str, name: str, form: BoundForm) -> str:
-    facts = {"draft_id": stored_run.draft_id, "mark": stored_run.mark, "element_id": element_id, "name": name}
-    return render_template("processes/try_system.html", form=form, **facts)
+    context = {"draft_id": stored_run.draft_id, "mark": stored_run.mark, "element_id": element_id, "name": name}
+    return render_template("processes/try_system.html", form=form, **context)
 
 
 def _replay_step_result(

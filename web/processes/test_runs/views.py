@@ -1,7 +1,11 @@
 """The pages on which one person tests a draft by playing every role and moving the date. No real data changes.
 
-A test run can also continue by itself. Everybody then answers at noon of the last day, with example values and the
-first choice.
+Only the script of a test run (`Trial`) is stored: its start data and the tester's moves. Every request replays it.
+Forms carry the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are displayed
+as warnings.
+
+A test run can also continue by itself. Every task is then completed at noon on its due date, with example values and
+the first choice.
 """
 
 from __future__ import annotations
@@ -78,6 +82,7 @@ def _next_automatic_move(trial_run: Trial) -> Move | None:
         first = expected[0]
         values = MESSAGES.get(first.name, {})
         return MessageMove(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
+    # `next_move` is the next time at which something happens, with the move that advances to it.
     following = trial_run.next_move
     return following[1] if following else None
 

@@ -1,4 +1,4 @@
-"""The options of the editor's pickers, such as roles, units, forms, escalation policies and laws."""
+"""The options of the process editor's drop-down lists, such as roles, units, forms and legal bases."""
 
 from __future__ import annotations
 
@@ -107,6 +107,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
         "processes": [_choice(callee.key, translated(callee.name) or callee.key) for callee in callees],
         "decisions": _decisions(files),
+        # Escalation policies.
         "ladders": [
             _choice(policy.name, translated(policy.title))
             for policy in read_escalation_policies(read.session).policies_by_name.values()

@@ -64,6 +64,7 @@ def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
         for step in steps:
             if used := step.settings.get(setting):
                 step_names.setdefault(used, []).append(names[step.id])
+    # The application itself evaluates these tables when it checks a plan, so no step names them.
     for process, tables in TABLES.items():
         if setting == "decision" and f"{process}.bpmn" in files:
             step_names = {key: [_("Criteria check")] for key in tables} | step_names

@@ -1,7 +1,8 @@
 """Describes the findings of deployment validation in the language of the page.
 
-The message of each engine or domain rule is filled in with the finding's facts. A path on which a plan gets stuck is
-described by a short list of steps and the elements to highlight.
+A finding (`Problem`) is a violation of a validation rule, and its `facts` are the values for the placeholders in the
+rule's message. A path on which an instance gets stuck is described by a short list of steps and the elements to
+highlight.
 """
 
 from __future__ import annotations
@@ -127,6 +128,7 @@ _VALIDATOR_PHRASES: Final[dict[str, LazyString]] = {
 }
 _VERBATIM: Final = frozenset({"allowed", "form", "function", "handler", "id", "key", "role", "text", "unit", "value"})
 """Facts that quote a file, where the reader has to find or type them. Any other fact is translated if it is a name."""
+# Facts that are never one of the validator's own phrases.
 _FREE_FACTS: Final = _VERBATIM | {"name", "reference", "process", "law", "outcomes"}
 
 _ELEMENT_ID_FACTS: Final = frozenset(
@@ -202,12 +204,14 @@ class DescribedProblem:
     """A problem as the page shows it."""
 
     rule: str
+    # Whether it is an error, which blocks deployment, and not a warning.
     refuses: bool
     file: str
     element_id: str
     place: str  # The element's display name, or empty if it has only an ID.
     line: int | None
     message: str
+    # Advice on how to fix the problem.
     remedy: str
     facts: Mapping[str, str] = field(default_factory=dict)
     cause: str = ""  # the deletion that led to it, in a sentence

@@ -1,4 +1,9 @@
-"""Says what an office cannot change about the steps of a shipped process, and why."""
+"""Describes what an office cannot change about the steps of a shipped process, and why.
+
+A shipped process comes with the application. Its `Contract` lists the actions that the application's code relies on,
+each performed by one step, and requirements on their presence, order and roles. Other steps are fixed because the law
+requires them.
+"""
 
 from __future__ import annotations
 

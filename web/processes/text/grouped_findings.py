@@ -1,4 +1,7 @@
-"""Shows the author of a draft one finding for each cause. Proposal and approval still use the complete list."""
+"""Shows the author of a process draft one validation finding for each cause, such as a deleted step.
+
+Proposal and approval still use the complete list. A problem that `refuses` is an error, which blocks the draft.
+"""
 
 from __future__ import annotations
 
@@ -62,14 +65,15 @@ def _finding(group: ProblemGroup, names: Mapping[str, str]) -> DescribedProblem:
     """Lead with the problem that is best fixed first. The finding blocks the draft if any of its problems does."""
 
     def rank(problem: DescribedProblem) -> tuple[bool, ...]:
-        at_gap = problem.element_id in group.beside and not problem.needs_grounds
+        """Return a sort key in which earlier criteria weigh more and True comes first."""
+        is_beside_deletion = problem.element_id in group.beside and not problem.needs_grounds
         return (
             problem.path is not None,
-            at_gap and problem.refuses and problem.rule != RESULT_GONE.code,
+            is_beside_deletion and problem.refuses and problem.rule != RESULT_GONE.code,
             problem.rule == REQUIRED_STEP_GONE.code,
-            at_gap and problem.rule in {"implicit_start", "unreachable"},
+            is_beside_deletion and problem.rule in {"implicit_start", "unreachable"},
             problem.refuses,
-            at_gap,
+            is_beside_deletion,
             problem.rule != "gateway_idle",  # That rule's fix button would delete the gateway too.
         )
 

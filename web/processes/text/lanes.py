@@ -105,6 +105,7 @@ def _single_role_tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, 
 
 
 def _lane_owner(lane: str, assignees: list[tuple[str, str]]) -> LaneOwner | None:
+    """Return the role that a lane is named after, or else the role that has more than half of its tasks."""
     counts = Counter(role for role, _unit in assignees)
     role = role_named(lane, current_role_names()) or next(
         (code for code in counts if 2 * counts[code] > len(assignees)), ""

@@ -1,4 +1,8 @@
-"""Texts for repairs: the actions, their obstacles, and their effects on tasks and deadlines."""
+"""Texts for repairs: the actions, their obstacles, and their effects on tasks and deadlines.
+
+A repair is an administrator's manual change to a running process instance. A token is a position of the instance: a
+step and, for a multi-instance step, the items (such as provinces) for which it runs.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Display names for steps and paths.
 
-An unnamed step is described by its kind and position. A path is described by the steps that it connects.
+An unnamed step is described by its kind and position. A path (a sequence flow, listed in its source's `ways`) is
+described by the steps that it connects.
 """
 
 from __future__ import annotations

@@ -33,7 +33,7 @@ class StepOrder:
                 changed = changed or bits != old_bits
 
     def before(self, step: str, *, but: Iterable[str] = ()) -> int:
-        """Return the bit set of the steps that may precede `step`, excluding itself and those in `but`."""
+        """Return the bit set of the steps that may precede `step`, without itself and those in `excluding`."""
         return self._before[step] & ~sum(self._bits[excluded] for excluded in {step, *but})
 
 

@@ -1,4 +1,7 @@
-"""Describes a draft's steps for the list editor: their settings, outgoing paths and findings."""
+"""Describes a draft's steps for the list editor: their settings, outgoing paths and findings.
+
+The list editor shows a process as a list instead of a diagram. A path (`Way`) is a sequence flow.
+"""
 
 from __future__ import annotations
 
@@ -72,6 +75,7 @@ class StepRow:
     inside: str  # the sub-process that it is in
     # The step to which a boundary event is attached.
     hangs_at: str
+    # The label and description of each setting.
     facts: Sequence[tuple[str, str]]
     outgoing_paths: Sequence[PathRow]
     problems: Sequence[DescribedProblem]

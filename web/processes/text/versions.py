@@ -1,4 +1,8 @@
-"""Describes the settings in a version's diagram with the names of its steps, forms and decisions."""
+"""Describes the settings in a version's diagram with the names of its steps, forms and decisions.
+
+The comparison of two versions uses these texts. A setting is identified by its attribute path, such as
+`user_task.due_date`. Elsewhere in this module, a path is a sequence flow.
+"""
 
 from __future__ import annotations
 
@@ -121,10 +125,10 @@ class VersionDescriber:
             return ""
         settings = {"user_task.candidate_groups": user_task.candidate_groups, "user_task.due_date": user_task.due_date}
         descriptions: list[str] = []
-        for fact, expression in settings.items():
+        for setting, expression in settings.items():
             if expression is not None:
                 text = f"={expression.text}" if expression.is_feel else expression.text
-                descriptions.append(f"{setting_label(fact)}: {self.value(fact, text, element_id)}")
+                descriptions.append(f"{setting_label(setting)}: {self.value(setting, text, element_id)}")
         return " · ".join(descriptions)
 
     def first_inserted_step(self, source: str, target: str, other: VersionDescriber) -> str:
@@ -197,23 +201,24 @@ class VersionDescriber:
         named = self._action(text) if fact == f"properties.{ACTION}" else self._referenced_name(fact, text)
         return named or describe_setting_value(text)
 
-    def _referenced_name(self, fact: str, text: str) -> str:
+    def _referenced_name(self, setting: str, text: str) -> str:
         """Return the name of the thing that a setting refers to, or an empty string if there is none."""
-        if fact in _ELEMENT_REFERENCES:
+        if setting in _ELEMENT_REFERENCES:
             return self.name(text)
-        if fact == "kind":
+        if setting == "kind":
             return element_kind_label(text)
-        if fact == "user_task.form_id":
+        if setting == "user_task.form_id":
             title = self.form(text)
             return f"“{title}”" if title == text else str(_("that of “%(steps)s”", steps=title))
-        if fact == "decision.decision_id":
+        if setting == "decision.decision_id":
             return next((decision.name for decision in decisions_in(self._files) if decision.id == text), "")
-        if fact == "call.process_id":
+        if setting == "call.process_id":
             called = self._read.deployments.find(process_id=text, limit=1)
             return (translated(called[0].name)) if called else ""
-        return str(translated(CALENDAR_NAMES.get(text, ""))) if fact == "properties.saanphaen:stage" else ""
+        return str(translated(CALENDAR_NAMES.get(text, ""))) if setting == "properties.saanphaen:stage" else ""
 
     def _action(self, name: str) -> str:
+        """Return the quoted title of a built-in action of a shipped process, or "" if there is no such action."""
         contract = CONTRACTS.get(self._process.id)
         action = contract.named(name) if contract else None
         return f"“{translated(contract.title(action))}”" if contract and action else ""

@@ -1,4 +1,4 @@
-"""The rows of the list of cases beside a stage."""
+"""The rows of the list of running cases on a process version's page, beside the selected stage."""
 
 from __future__ import annotations
 

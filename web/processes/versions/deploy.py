@@ -43,10 +43,12 @@ def deploy() -> str:
 @takes_files
 def deploy_submit() -> tuple[str, int] | Response:
     """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
+    # The ID of the newest version when the page was opened, with which concurrent deployments are detected.
     seen_version_id = request.form.get("seen", type=int)
     upload = read_upload(request.files.getlist("files"), seen=seen_version_id or 0, config=composition().engine.config)
     with reading() as read:
         problems = [] if upload.errors else read.deployments.check_proposed(upload.files)
+        # A version that alters a legally required step must cite its grounds: the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in problems)
         grounds = needs_grounds or bool(upload.errors and request.form.get("grounds"))
         form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)

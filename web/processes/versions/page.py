@@ -44,6 +44,7 @@ class VersionRow:
     running: int
     paused: int
     ended: int
+    # The number of instances that an incident has stopped.
     stuck: int
 
     @property

@@ -1,4 +1,7 @@
-"""The pages that propose restoring an earlier version unchanged."""
+"""The pages that propose restoring ("putting back") an earlier version of a process unchanged.
+
+Scenarios are saved test runs. Those that expect the changes of later versions no longer apply afterwards.
+"""
 
 from __future__ import annotations
 

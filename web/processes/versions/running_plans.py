@@ -33,7 +33,7 @@ def version(definition_id: int) -> str | Response:
 @oversees
 @background
 def standing(definition_id: int) -> Response:
-    """Return the counts and cases if they differ from those that the page shows."""
+    """Answer the page's poll with the current counts and cases, or with 204 if they are unchanged."""
     with reading() as read:
         page = StagePage(read, definition_id, request.args)
         if request.args.get("seen") == page.fingerprint:

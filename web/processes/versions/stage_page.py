@@ -1,4 +1,8 @@
-"""Builds the page of a process: its stages, one stage's diagram, and the cases in that stage."""
+"""Builds the page of a process: its stages, one stage's diagram, and the cases in that stage.
+
+A stage is a group of consecutive steps. A `StepCount` gives the number of running instances (`runs`), and how many of
+them are late or stuck at an incident.
+"""
 
 from __future__ import annotations
 
@@ -125,11 +129,13 @@ class StagePage:
 
         def priority(stage: LabelledStage) -> tuple[int, ...]:
             count = self.counts.get(stage.code, _NO_CASES)
+            # A stage that runs in parallel to the main ones is not preferred merely for its number of cases.
             return count.stuck, count.late, 0 if stage.is_alongside else count.runs
 
         return max(stages, key=priority)
 
     def _list_cases(self, read: Reading) -> None:
+        """Set `rows` to one page of the selected cases, and `listed` to the counts of the whole selection."""
         elements: Collection[str] | None = None
         self.listed = self.total
         if self.step:

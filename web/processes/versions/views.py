@@ -1,6 +1,7 @@
 """The list of deployed processes, and the history page of one version.
 
-The list shows the shipped processes by area, and then the office's own.
+The list shows the processes that are shipped with the application, grouped by feature area, and then those that the
+office has added.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Lists the cases behind each figure, one page at a time."""
+"""Lists the cases behind each figure of the process analytics, one page at a time.
+
+The rows come from tables that are derived from the history: `CaseFact` for each instance, `StepFact` for each execution
+of a step, and `EscalationFact` for each reminder that fired.
+"""
 
 from __future__ import annotations
 
@@ -59,8 +63,9 @@ def step_cases(
 def escalation_cases(
     read: UnitOfWork, selection: Selection, level: int, *, acted: bool = False, offset: int = 0, limit: int = 50
 ) -> CasePage:
-    """List the task of each firing of an escalation level. `acted` keeps only those that action followed."""
+    """List the task of each firing of an escalation level. `acted` keeps only those on which somebody then acted."""
     scope = AnalyticsScope(read, selection)
+    # Such a level would overflow the database's integer column.
     if abs(level) >= 2**31:
         return CasePage((), 0)
     query = select(StepFact.__table__).where(
@@ -131,6 +136,7 @@ def _offices(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[in
     """Return the agency of each task that has one. An agency may not see how long another agency took."""
     tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
     units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}
+    # An agency's user has `upward` unset, and `seat` is their own office.
     return {
         key: unit
         for key, unit in units.items()

@@ -95,6 +95,7 @@ class AnalyticsDiagram:
             source = process.elements[flow.source]
             if len(source.outgoing) == 1 or source.kind is ElementKind.PARALLEL_GATEWAY:
                 continue
+            # A dominator is an element that every route from the start to the flow's source passes.
             dominators = {key for key, reached in reached_without.items() if source.id not in reached}
             if all(following[key] for key in _reachable(following, [flow.target], dominators)):
                 loop_flows.add(flow.id)

@@ -1,4 +1,9 @@
-"""Derives the analytics rows of a batch of instances and replaces the stored ones."""
+"""Derives the analytics rows of a batch of instances from their history, and replaces the stored ones.
+
+The rows ("facts") describe each instance, step execution, escalation and path. Rework is a step that is repeated or
+that corrects returned work. Work that was done on paper and entered later gets the state `PAPER` and no duration. An
+instance's owner is the unit and cycle for which it runs.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +82,7 @@ class _Batch:
         self._timed_out_calls = {call.child_id for call in calls if call.state == Subset.TIMED_OUT}
 
     def add_case(self, source: InstanceRecords, trace: Trace, owner: Owner, calendar_revision: int) -> None:
+        """Add the rows for an instance and its path."""
         instance = source.instance
         flows = sorted(trace.flows)
         state = str(state_of(instance.state))
@@ -107,6 +113,7 @@ class _Batch:
         )
 
     def add_steps(self, source: InstanceRecords, trace: Trace, owner: Owner) -> None:
+        """Add the rows for an instance's steps and escalations. Rework and timeouts pass on to called instances."""
         instance_id = source.instance.id
         process_id = source.instance.process_id
         fired = defaultdict(list)

@@ -60,6 +60,7 @@ class StepFact(Base):
     )
 
     instance_id: Mapped[Ref] = mapped_column(primary_key=True)
+    # The execution's position within its instance.
     number: Mapped[int] = mapped_column(primary_key=True)
     version: Mapped[int]
     process_id: Mapped[Txt]
@@ -74,7 +75,9 @@ class StepFact(Base):
     ended_at: Mapped[Moment | None]
     total_days: Mapped[int | None]
     waiting_days: Mapped[int | None]  # None if the step timed out unclaimed
+    # The step sent work back for correction.
     is_return: Mapped[bool]
+    # The step repeated or corrected earlier work.
     is_rework: Mapped[bool]
 
 
@@ -88,5 +91,7 @@ class EscalationFact(Base):
     event_id: Mapped[Ref] = mapped_column(primary_key=True)
     number: Mapped[int]
     version: Mapped[int]
+    # The working days after the due date, or before it if negative.
     level: Mapped[int]
+    # Somebody acted on the task soon afterwards.
     acted: Mapped[bool]

@@ -1,4 +1,7 @@
-"""Finds the plan, cycle and unit that an instance belongs to. They decide who may see its figures."""
+"""Finds the plan, cycle and unit that an instance belongs to, which determine who may see its analytics.
+
+It also finds the work that was done on paper and entered later, whose duration is not measured.
+"""
 
 from __future__ import annotations
 

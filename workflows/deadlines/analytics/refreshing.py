@@ -30,6 +30,7 @@ PAGE_BATCHES: Final = 10
 _BATCH_INSTANCES: Final = 200
 _BATCH_ENTRIES: Final = 5_000  # keeps SQLite's write lock short
 _REFRESH_INTERVAL: Final = dt.timedelta(minutes=2)
+# A history length that no instance has, which forces it to be derived again.
 _OUTDATED: Final = -1
 _ADVISORY_LOCK: Final = text("SELECT pg_advisory_xact_lock(5170044)")
 _REVISION: Final = select(func.coalesce(func.max(CalendarRevision.id), 0))
@@ -124,6 +125,7 @@ def _outdated(session: Session, batches: int | None = None, *, among: list[int] 
         LEVEL_FIRED,
         ~derived.correlate(TaskDeadline, DeadlineEvent).exists(),
     )
+    # `climbed` is the last escalation level that fired for a deadline.
     escalated = select(TaskDeadline.instance_id).where(
         TaskDeadline.ended_at.is_(None), TaskDeadline.climbed.is_not(None), new_events.scalar_subquery() > 0
     )

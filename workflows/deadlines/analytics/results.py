@@ -19,7 +19,7 @@ class StepKind(StrEnum):
 
     TASK = "task"  # a user task
     CALL = "call"  # a called process as a whole
-    WAIT = "wait"  # a message, timer, signal or external job, or the replies to a collection
+    WAIT = "wait"  # A wait for a message, timer, signal or external job, or for the replies of several offices.
 
 
 class Subset(StrEnum):
@@ -28,10 +28,13 @@ class Subset(StrEnum):
     MEASURED = "measured"  # completed, open or timed out
     COMPLETED = "completed"
     OPEN = "open"
-    TIMED_OUT = "timed_out"  # cancelled by a timer, or because its collection was closed
+    TIMED_OUT = "timed_out"  # Cancelled by a timer, or because the collection of replies was closed.
     CANCELLED = "cancelled"
+    # Done on paper and entered later, so it has no duration.
     PAPER = "paper"
+    # Sent work back for correction.
     RETURNS = "returns"
+    # Repeated or corrected earlier work.
     REWORK = "rework"
 
 
@@ -90,8 +93,11 @@ class StepStats:
     name: str
     kind: StepKind
     total: Spread
+    # The time until somebody claimed the task.
     waiting: Spread
+    # The time from the claim to the end.
     working: Spread
+    # This and the following fields count the executions in each `Subset`, except `rework_days`.
     completed: int
     open: int
     timed_out: int

@@ -1,4 +1,8 @@
-"""Turns a reader's filters and visibility into the SQL conditions that every analytics query uses."""
+"""Turns a reader's filters and visibility into the SQL conditions that every analytics query uses.
+
+A `Sight` describes what a reader may see. Its `home` is their province, cluster or region, and `upward` is false for an
+agency, which sees only plans.
+"""
 
 from __future__ import annotations
 
@@ -102,6 +106,7 @@ class AnalyticsScope:
         return self.diagrams.name(process_id, element_id, version)
 
     def _tree(self) -> CTE:
+        """Build the recursive query for the selected instances and all that they called."""
         top = select(CaseFact.instance_id, CaseFact.instance_id.label("top_id")).where(self._is_selected_process)
         calls = top.cte("calls", recursive=True)
         called = select(CaseFact.instance_id, calls.c.top_id).where(

@@ -35,9 +35,10 @@ _WITH_DETAILS: Final = (
 LEVEL_FIRED: Final = (DeadlineEvent.kind == DeadlineEventKind.RUNG) & or_(
     DeadlineEvent.planned_at > TaskDeadline.started_at, DeadlineEvent.told != "{}"
 )
-"""The condition for an escalation level that really fired.
+"""The condition for an escalation level (stored as a "rung") that really fired.
 
-A level whose day had passed when the task opened is recorded too, but usually sends nothing.
+A level whose day had passed when the task opened is recorded too, but usually sends nothing. `told` is the JSON object
+of the people who were notified.
 """
 _OPEN_JOB: Final = text("state IN ('waiting', 'locked', 'failed')")  # as in the partial index
 

@@ -1,4 +1,8 @@
-"""The durations, returns and rework of each step. The database counts a histogram, from which quantiles are exact."""
+"""The durations, returns and rework of each step. The database counts a histogram, from which quantiles are exact.
+
+A step's total time is its waiting time, until somebody claims it, plus its working time. A return sends work back, and
+rework repeats or corrects it. Open and timed-out steps count as unfinished: their time is only a lower bound.
+"""
 
 from __future__ import annotations
 
@@ -35,11 +39,14 @@ def observed_durations(
 ) -> dict[tuple[str, str], Spread]:
     """Return the total time by process and element, in all versions, of each step that was completed often enough."""
     cases = select(CaseFact.instance_id).where(CaseFact.process_id.in_(process_ids), visible_cases(read, visibility))
+    # Adding zero makes SQLite scan the covering index.
     tallies = _tally(read, process_ids, (StepFact.instance_id + 0).in_(cases))
     return {key: tally.total.spread() for key, tally in tallies.items() if tally.total.ended.total() >= min_completed}
 
 
 class _Histogram:
+    """The number of ended and of unfinished executions for each duration in working days."""
+
     def __init__(self) -> None:
         self.ended: Counter[int] = Counter()
         self.unfinished: Counter[int] = Counter()
@@ -73,7 +80,7 @@ class _Tally:
             self.waiting.unfinished[waiting] += count
 
     def stats(self, process_id: str, element_id: str, name: str) -> StepStats:
-        # A task that closes a collection stays open while others reply, so its owner is not the one who is slow.
+        # A task that closes a collection of replies stays open while others answer, so its owner is not the slow one.
         kind = StepKind.WAIT if (process_id, element_id) in CLOSING else StepKind(self.kind)
         return StepStats(
             process_id=process_id,

@@ -1,4 +1,9 @@
-"""Follows the history of one instance to find its executions of steps, its returns, its rework and its path."""
+"""Replays the history of one instance to find its executions of steps, its returns, its rework and its path.
+
+A return is a step that sends work back, and rework is a step that repeats or corrects earlier work. A round is one pass
+through a multi-instance activity. A collection gathers replies from several offices, and ends with the last reply or
+when somebody completes its closing task (`CLOSING`).
+"""
 
 from __future__ import annotations
 
@@ -37,13 +42,18 @@ class Execution:
     claimed_at: dt.datetime | None = None
     task_id: int | None = None
     child_id: int | None = None
+    # A task's candidate groups.
     groups: Sequence[str] = ()
+    # The part of the instance's state that holds the task, which distinguishes parallel items.
     part: str = ""
+    # The wait is for an automatic step.
     is_job: bool = False
+    # The last reply ended this closing task.
     closed_itself: bool = False
     timed_out: bool = False
     is_return: bool = False
     is_rework: bool = False
+    # When people claimed or reassigned the task, or changed its due date.
     actions: list[dt.datetime] = field(default_factory=list)
 
 
@@ -63,15 +73,20 @@ class Trace:
         self._waits: list[Execution] = []
         self._waiting: defaultdict[str, deque[Execution]] = defaultdict(deque)
         self._entries: Counter[str] = Counter()
+        # How often a flow has led to each element.
         self._arrivals: Counter[str] = Counter()
+        # The elements to which a flow has led, but which have not been entered yet.
         self._arriving: set[str] = set()
+        # The pairs of element and round that `steps` already has.
         self._listed: set[tuple[str, int]] = set()
+        # The completed items of each task, by element and round.
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
         self._call_rounds: dict[str, int] = {}
         self._repairs = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
         self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
         self._last: Execution | None = None
         self._has_new_work = False  # whether a task, call or branch has started since a wait last ended
+        # The steps that correct returned work.
         self._corrections: set[str] = set()
         self._timed_out: set[tuple[str, dt.datetime]] = set()
         self._timeout: dt.datetime | None = None  # set while the entries follow from a timeout
@@ -182,6 +197,7 @@ class Trace:
                     step.timed_out = True
 
     def _take_flow(self, flow_id: str, at: dt.datetime) -> None:
+        """Record a flow, and mark the last step as a return if the flow sends its work back."""
         if (flow := self._diagram.process.flows.get(flow_id)) is None:
             return
         self.flows.add(flow_id)
@@ -197,6 +213,7 @@ class Trace:
             self._corrections |= self._diagram.corrections(flow, self._entries)
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
+        """Record the entry into an element: start any wait, and add the step to the path."""
         key = element.id
         process = self._diagram.process
         self._entries[key] += 1

@@ -1,7 +1,10 @@
 """Performs escalation actions: raising a priority, releasing or offering a task, and BPMN escalations.
 
-When a level fires, its transaction only queues the actions as rows. This scheduled job performs each in a separate
-transaction, so that all code takes an instance's locks in the same order.
+When an escalation level fires, its transaction only queues the actions as rows. This scheduled job performs each in a
+separate transaction, so that all code takes an instance's locks in the same order.
+
+In stored names, a `clock` is a deadline, a `ladder` is an escalation policy, a `rung` is a level (in working days from
+the due date), and a `deed` is the kind of action.
 """
 
 from __future__ import annotations
@@ -108,6 +111,7 @@ class EscalationActionJob(TimedDuty):
                 uow.tasks.release(task_id)
             case EscalationActionKind.OFFER:
                 groups = [group for group in deadline.groups.split(",") if group]
+                # The task of a deciding body, such as a committee, must never be offered to others.
                 if any(group.partition("@")[0] in DECIDING for group in groups):
                     raise StateConflict("Expected a task that others may do, but a body decides in it; tell them only.")
                 ownership = Ownership(deadline.assignee, (), groups, deadline.unit)

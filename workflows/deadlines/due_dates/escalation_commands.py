@@ -1,4 +1,8 @@
-"""Commands that change escalation policies. They need approval if somebody loses a reminder."""
+"""Commands that change escalation policies, which say who is reminded before and after a due date.
+
+A second administrator must approve a change by which somebody loses a reminder. `covers` names that approval rule,
+`actions` returns it if it applies, and `differences` lists what the approver sees.
+"""
 
 from __future__ import annotations
 
@@ -69,6 +73,7 @@ class AssignPolicy(ChangeCommand[None]):
     kind: ClassVar[str] = "assign_policy"
     covers: ClassVar[tuple[str, ...]] = ("reminders",)
 
+    # The process, step or role that gets the policy.
     use: PolicyTarget
     name: str
     reason: str

@@ -1,4 +1,7 @@
-"""The shipped escalation policies and their assignments. Administrators can change both."""
+"""The shipped escalation policies and their assignments. Administrators can change both.
+
+Each level notifies the audiences in `tells`, a number of working `days` after the due date (before it if negative).
+"""
 
 from __future__ import annotations
 
@@ -37,6 +40,7 @@ SHIPPED_POLICIES: Final[Mapping[str, EscalationPolicy]] = {
     )
 }
 FOR_ROLES: Final[Mapping[str, str]] = {"civil_society": INVITED, "business": INVITED}
+# Keyed by process and step. An empty step means the whole process.
 FOR_STEPS: Final[Mapping[tuple[str, str], str]] = {
     **{(process, ""): LOCAL for process in (COMMITTEE_MEETING, PARTNERSHIP, PARTNER_COMMITMENT, SUPPORT_OFFER)},
     (COMMITTEE_MEETING, "sign_minutes"): INVITED,  # the chair's superior is a national office

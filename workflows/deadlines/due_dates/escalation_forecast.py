@@ -1,4 +1,9 @@
-"""Forecasts who would be notified on a day under the current escalation policies. Nothing is written."""
+"""Forecasts who would be notified on a day under the current escalation policies. Nothing is written.
+
+A policy's step is the set of its levels that fire on one working day. In a deadline's row, `ladder` is the policy that
+the diagram names, `laddered_since` is when the present policy and due date began to apply, and `climbed` is the last
+level that fired.
+"""
 
 from __future__ import annotations
 
@@ -120,6 +125,7 @@ class _StepFinder:
 def _nearby_deadlines_query(policies: EscalationPolicies, day: dt.date) -> Any:
     """Return a query for the deadlines that are near enough to the day for a level to fire on it."""
     days = [step.days for policy in policies.policies_by_name.values() for step in policy.steps] or [0]
+    # Convert working days to weeks with a generous margin for holidays.
     before, after = (
         dt.timedelta(weeks=abs(offset) // _WORKING_DAYS_PER_WEEK * 2 + 3) for offset in (max(days), min(days))
     )

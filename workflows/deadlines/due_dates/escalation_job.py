@@ -2,6 +2,10 @@
 
 `EscalationJob` is a scheduled job of the engine. Each batch locks its deadlines. The notifications, the record that
 they were sent and the next planned levels are written in one transaction.
+
+A level is identified by its working days from the due date. In stored names, a `clock` is a deadline, a `ladder` is an
+escalation policy, a `rung` is a level, a `deed` is a kind of action, and `told` lists the people notified. `climbed` is
+the last level that fired, and `laddered_since` is when the present policy and due date began to apply.
 """
 
 from __future__ import annotations
@@ -102,7 +106,7 @@ class EscalationJob(TimedDuty):
     next_due = _EARLIEST
 
     def __init__(self, *, areas_of: AreasOf, positions: PositionLookup, tells_with_task: bool = False) -> None:
-        """Set `tells_with_task` if `workflows.notifications.new_tasks` announces each task with its due date."""
+        """Set `announces_new_tasks` if `workflows.notifications.new_tasks` announces each task with its due date."""
         self._areas_of = areas_of
         self._positions = positions
         self._tells_with_task = tells_with_task
@@ -164,8 +168,8 @@ class _Batch:
         mark_superseded(self._session, self._superseded, now=self._now)
         mark_new_tasks_superseded(self._session, self._reminded, now=self._now)
         event_rows: list[dict[str, Any]] = []
-        for key, facts, parts in self._events:
-            recipients = {person: part for person, part in parts.items() if (person, key) in notified}
+        for key, facts, audiences in self._events:
+            recipients = {person: audience for person, audience in audiences.items() if (person, key) in notified}
             event_rows.append({**facts, "told": orjson.dumps(recipients).decode()})
         _INSERT_EVENT.put(connection, *event_rows)
         queue_escalation_actions(self._session, self._actions)
@@ -182,10 +186,10 @@ class _Batch:
         planned = next_step(policy.steps, due, days_off, climbed=deadline.climbed, since=since)
         last_level = deadline.climbed
         if planned is not None and planned.at <= self._now:
-            morning = days_off.awake(self._now)
-            if morning > self._now and not self._is_covered_by_task_announcement(deadline, planned):
+            next_sending_time = days_off.awake(self._now)
+            if next_sending_time > self._now and not self._is_covered_by_task_announcement(deadline, planned):
                 # Send nothing at night or on a holiday.
-                self._record_progress(deadline, last_level, planned.step.days, morning)
+                self._record_progress(deadline, last_level, planned.step.days, next_sending_time)
                 return
             self._fire(deadline, policy, planned, days_off)
             last_level = planned.step.days
@@ -278,12 +282,13 @@ def _still_applies(until: Until, ownership: Ownership) -> bool:
     return until is Until.DONE or ownership.assignee is None
 
 
-def _message_kind(days: int, part: str) -> MessageKind:
+def _message_kind(days: int, audience: str) -> MessageKind:
+    """Return the kind of reminder. `OVERDUE_BELOW` tells a superior or another office of somebody's overdue task."""
     if days < 0:
         return MessageKind.DUE_SOON
     if days == 0:
         return MessageKind.DUE_TODAY
-    return MessageKind.OVERDUE if part == Audience.OWNER else MessageKind.OVERDUE_BELOW
+    return MessageKind.OVERDUE if audience == Audience.OWNER else MessageKind.OVERDUE_BELOW
 
 
 def _notification_facts(

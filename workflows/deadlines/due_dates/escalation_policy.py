@@ -48,6 +48,7 @@ class EscalationActionKind(StrEnum):
 class EscalationAction:
     """An escalation action with its argument: a priority, an audience or a code."""
 
+    # The kind of action.
     deed: EscalationActionKind
     value: str = ""
 
@@ -89,7 +90,7 @@ class PlannedStep:
 
 @dataclass(frozen=True, slots=True)
 class EscalationPolicy:
-    """A version of a named escalation policy. `levels` are its levels."""
+    """A version of a named escalation policy. `steps` groups its levels and their repetitions by day."""
 
     name: str
     title: str
@@ -125,15 +126,15 @@ def next_step(
         since: When the deadline got this due date and policy. Of the steps that had passed by then, only the latest
             fires, immediately. A user who gets an overdue task therefore gets one notification, not all earlier ones.
     """
-    newest: PlannedStep | None = None
+    latest_passed: PlannedStep | None = None
     for step in steps:
         if climbed is not None and step.days <= climbed:
             continue
         moment = moment_of_level(step.days, due, days_off)
         if moment > since:
-            return newest or PlannedStep(step, moment)
-        newest = PlannedStep(step, since)
-    return newest
+            return latest_passed or PlannedStep(step, moment)
+        latest_passed = PlannedStep(step, since)
+    return latest_passed
 
 
 def serialize_levels(levels: Iterable[EscalationLevel]) -> str:

@@ -1,4 +1,9 @@
-"""Saves and assigns escalation policies. Every change is kept, with its author, time and reason."""
+"""Saves and assigns escalation policies. Every change is kept, with its author, time and reason.
+
+A policy is a list of levels, each of which notifies audiences (`tells`) or performs actions (`acts`) on a working day
+relative to the due date. Stored names and errors call a policy a "ladder" and a level a "rung". A change by which
+somebody loses a reminder needs a second administrator's approval.
+"""
 
 from __future__ import annotations
 
@@ -158,18 +163,18 @@ def removes_reminders(before: EscalationPolicy | None, after: EscalationPolicy) 
     )
 
 
-def replaced_by(session: Session, use: PolicyTarget, name: str) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
+def replaced_by(session: Session, target: PolicyTarget, name: str) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
     """Return each policy that an assignment replaces or hides, with the policy that applies instead.
 
     The role of a step is known from its open tasks. Without any, every role is considered.
     """
     policies = read_escalation_policies(session)
-    after = EscalationPolicies(policies.policies_by_name, {**policies.uses, use: name})
+    after = EscalationPolicies(policies.policies_by_name, {**policies.uses, target: name})
     steps = open_steps(session)
-    if not any((process, element) == (use.process_id, use.element_id) for process, element, *_rest in steps):
+    if not any((process, element) == (target.process_id, target.element_id) for process, element, *_rest in steps):
         steps += [
-            (use.process_id or other.process_id, use.element_id, use.role or other.role, "")
-            for other in (use, *policies.uses)
+            (target.process_id or other.process_id, target.element_id, target.role or other.role, "")
+            for other in (target, *policies.uses)
         ]
     names = {(policies.policy_for(*step).name, after.policy_for(*step).name) for step in steps}
     return [
@@ -230,6 +235,7 @@ def check_levels(levels: Sequence[EscalationLevel]) -> None:
 
 
 def _level_problems(level: EscalationLevel) -> Iterator[str]:
+    """Yield a code for each invalid part of a level. "silent" means that it neither notifies nor acts."""
     last = level.days + level.every * (level.times - 1)
     if not -MAX_LEVEL_DAYS <= level.days <= last <= MAX_LEVEL_DAYS or level.every < 0:
         yield "days"

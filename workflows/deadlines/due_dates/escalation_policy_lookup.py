@@ -1,4 +1,4 @@
-"""Finds the escalation policy of a deadline.
+"""Finds the escalation policy of a deadline, which says who is reminded before and after the due date.
 
 All policies are loaded together and cached. While they are unchanged, a transaction needs only one small query.
 
@@ -44,17 +44,17 @@ class EscalationPolicies:
     policies_by_name: Mapping[str, EscalationPolicy]
     uses: Mapping[PolicyTarget, str]
 
-    def policy_for(self, process_id: str, element_id: str, role: str, named: str = "") -> EscalationPolicy:
-        """Return the policy of a step. `named` is the policy that its diagram names."""
-        for name in self._names(process_id, element_id, role, named):
+    def policy_for(self, process_id: str, element_id: str, role: str, diagram_policy: str = "") -> EscalationPolicy:
+        """Return the policy of a step. `diagram_policy` is the name that its diagram gives, if any."""
+        for name in self._names(process_id, element_id, role, diagram_policy):
             if name in self.policies_by_name:
                 return self.policies_by_name[name]
         return self.policies_by_name[DEFAULT]
 
-    def _names(self, process_id: str, element_id: str, role: str, named: str) -> Iterator[str]:
+    def _names(self, process_id: str, element_id: str, role: str, diagram_policy: str) -> Iterator[str]:
         yield self.uses.get(PolicyTarget(process_id, element_id, role), "")
         yield self.uses.get(PolicyTarget(process_id, element_id), "")
-        yield named
+        yield diagram_policy
         yield self.uses.get(PolicyTarget(process_id, "", role), "")
         yield self.uses.get(PolicyTarget(process_id), "")
         yield self.uses.get(PolicyTarget("", "", role), "")
@@ -91,6 +91,7 @@ def forget_cached_policies(session: Session) -> None:
 
 
 def _load_policies(session: Session) -> EscalationPolicies:
+    """Apply the stored changes to the shipped policies. The columns call levels `rungs` and a policy a `ladder`."""
     policies = dict(SHIPPED.policies_by_name)
     uses = dict(SHIPPED.uses)
     for row in session.execute(select(EscalationPolicyVersion.__table__).order_by(EscalationPolicyVersion.id)):

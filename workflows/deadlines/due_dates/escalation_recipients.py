@@ -1,4 +1,8 @@
-"""Finds the recipients of an escalation level, each once, with the capacity in which they are notified."""
+"""Finds the recipients of an escalation level, each once, with the audience as which they are notified.
+
+An audience is the task's owner, its group, a superior, a role or a fixed position. A group is a position (`role@unit`),
+and a height is the number of ranks above the task's own position.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +17,10 @@ from workflows.notifications.kinds import Audience
 from workflows.organization.directory.position_holders import CachedPositions
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
-_HEIGHT_BY_AUDIENCE: Final = {Audience.GROUP: 0, **{part: level for level, part in enumerate(_AUDIENCE_BY_HEIGHT)}}
+_HEIGHT_BY_AUDIENCE: Final = {
+    Audience.GROUP: 0,
+    **{audience: height for height, audience in enumerate(_AUDIENCE_BY_HEIGHT)},
+}
 _MAX_CHAIN_LENGTH: Final = 10  # A longer chain of superiors must be a cycle.
 
 
@@ -64,9 +71,9 @@ def groups_of(positions: CachedPositions, ownership: Ownership, audience: str) -
     if audience.startswith(ROLE):
         position = positions.near(audience.removeprefix(ROLE), ownership.unit)
         return [position] if position is not None else []
-    level = _HEIGHT_BY_AUDIENCE[Audience(audience)]
+    height = _HEIGHT_BY_AUDIENCE[Audience(audience)]
     chains = (list(_chain_of_superiors(positions, group)) for group in ownership.groups)
-    return list(dict.fromkeys(chain[level] for chain in chains if len(chain) > level))
+    return list(dict.fromkeys(chain[height] for chain in chains if len(chain) > height))
 
 
 def _recipients_in_audience(
@@ -88,14 +95,14 @@ def _recipients_in_audience(
 
 
 def _nearest_holders(
-    positions: CachedPositions, group: str, level: int, part: str = ""
+    positions: CachedPositions, group: str, min_height: int, audience: str = ""
 ) -> Iterator[EscalationRecipient]:
-    """Yield the holders of the first filled position that is at least `level` ranks above a group."""
+    """Yield the holders of the first filled position that is at least `min_height` ranks above a group."""
     for height, above in enumerate(_chain_of_superiors(positions, group)):
-        holders = positions.holders_of(above) if height >= level else ()
+        holders = positions.holders_of(above) if height >= min_height else ()
         if holders:
-            role = part or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
-            yield from (EscalationRecipient(holder.person, role, above) for holder in holders)
+            recipient_audience = audience or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
+            yield from (EscalationRecipient(holder.person, recipient_audience, above) for holder in holders)
             return
 
 

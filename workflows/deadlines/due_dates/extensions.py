@@ -1,6 +1,7 @@
 """Official orders that extend, pause or resume a deadline. An extension can also be retroactive.
 
-The task's due date changes in the same transaction, and so do the diagram's timers that depend on it.
+The task's due date changes in the same transaction, and so do the diagram's timers that depend on it. Stored names and
+error messages call a deadline a "clock", and an escalation level a "rung".
 """
 
 from __future__ import annotations
@@ -96,6 +97,7 @@ class Orders:
         if deadline.ended_at is None:
             uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref)
             return
+        # The task has ended, so only the record of whether it met its deadline changes.
         uow.tasks.check("set_due", uow.tasks.get(task_id))
         days_late = self._working_days_late(uow.session, deadline, moment)
         state = DeadlineState.MISSED if days_late else DeadlineState.MET
@@ -148,6 +150,7 @@ class Orders:
         return due
 
     def _working_days_late(self, session: Session, deadline: Row[Any], due: dt.datetime) -> int:
+        """Return the working days by which an ended task missed a due date. Days before it arrived do not count."""
         if is_in_time(deadline.ended_at, due):
             return 0
         since = late_from(due, deadline.started_at)

@@ -1,6 +1,10 @@
 """Maintains one deadline record for each due date, in the same transaction as the engine's task events.
 
 `DeadlineListener` is an event listener of the engine. Each event costs one or two statements.
+
+A deadline also stores the progress of its escalation policy, which sends the reminders. In column names, a `clock` is a
+deadline, `ladder` is the policy that the diagram names, `laddered_since` is when the present policy and due date began
+to apply, `climbed` is the last level that fired, and `next_rung` is the level that fires at `next_at`.
 """
 
 from __future__ import annotations
@@ -188,6 +192,7 @@ class DeadlineListener:
     def _open(
         self, session: Session, event: engine.events.TaskEvent, now: dt.datetime, *, started_by: str, rule: str
     ) -> None:
+        """Create the deadline of a task, and plan its first reminder."""
         assert event.due_at is not None
         unit = unit_of(event.candidate_groups)
         created = event if isinstance(event, engine.events.TaskCreated) else None
@@ -279,6 +284,7 @@ class DeadlineListener:
         """End the deadline of a completed task. A paused deadline is judged by the day on which it was paused."""
         if event.due_at is not None:
             finished_at: dt.datetime | None = now
+            # Work that is entered late may have been done in time, for example on paper.
             if self._finished_at is not None and not is_in_time(now, event.due_at):
                 finished_at = self._finished_at(session, event.task_id, now)
             if finished_at is None:
@@ -316,6 +322,7 @@ class DeadlineListener:
         late: int | None = None,
         **facts: str,
     ) -> None:
+        """End a deadline that is in `previous_state`, and withdraw the reminders that were sent for it."""
         parameters = {
             "task": int(event.task_id),
             "was": str(previous_state),

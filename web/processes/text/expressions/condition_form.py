@@ -1,6 +1,10 @@
-"""The form of a condition in the list editor. Each clause has the control that fits its value, and one may be added.
+"""The form for a condition in the list editor of process drafts.
 
-The condition of a flow starts with the answer that the flow most likely means. condition-fields.js does the same.
+A condition is a list of clauses, each comparing a variable (`KnownValue`) with a value, or else a free FEEL expression.
+A path (`Way`) is a sequence flow. In the form, `when` is the kind of condition, `more` adds a clause, `gone<n>` removes
+one, and `joint` combines the clauses with "and" or "or".
+
+A new clause starts with the answer that its path most likely stands for. condition-fields.js does the same.
 """
 
 from __future__ import annotations

@@ -37,6 +37,7 @@ _TEXT: Final = r'"(?:[^"\\\x00-\x1f]|\\["\\/bfnrt]|\\u[0-9a-fA-F]{4})*"'
 _DATE: Final = r'(?:date\(\s*"[0-9]{4}-[0-9]{2}-[0-9]{2}"\s*\)|@"[0-9]{4}-[0-9]{2}-[0-9]{2}")'
 _DIGITS: Final = r"-?[0-9]+(?:\.[0-9]+)?"
 _CLAUSE: Final = re.compile(
+    # The group `denied` is the variable in `not(...)`, and `sign` is the comparison operator.
     rf"not\(\s*(?P<denied>{_NAME})\s*\)"
     rf"|(?P<name>{_NAME})(?:\s*(?P<sign><=|>=|!=|=|<|>)\s*(?P<value>{_TEXT}|{_DATE}|{_DIGITS}|true\b|false\b|null\b))?"
 )
@@ -60,6 +61,7 @@ class Condition:
     """Clauses of which all (`and`) or one (`or`) must hold."""
 
     clauses: tuple[Clause, ...]
+    # The operator that joins the clauses.
     joint: str = AND
 
 

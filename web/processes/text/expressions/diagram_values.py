@@ -68,7 +68,7 @@ def read_wait(text: str) -> tuple[int, bool] | None:
 
 
 def write_wait(days: int, *, whole: bool) -> str:
-    """Return a timer expression for a number of days or, with `whole`, for a full statutory period.
+    """Return a timer expression for a number of days or, with `statutory`, for a full statutory period.
 
     A statutory period excludes its first day and does not end on a holiday, under the Administrative Procedure Act
     (พ.ร.บ. วิธีปฏิบัติราชการทางปกครอง พ.ศ. 2539 มาตรา 64).

@@ -1,4 +1,9 @@
-"""Finds the values that conditions can use: those that forms, decisions and steps have set by then."""
+"""Finds the values that conditions can use: those that forms, decisions and steps have set by then.
+
+This is a static analysis of a process's files. It gives the editor and other pages a label, a kind and the possible
+choices for each process variable. A step's results are the values that it produces itself, and its outputs are the
+values that it passes on after its output mappings.
+"""
 
 from __future__ import annotations
 
@@ -57,7 +62,7 @@ _CONTEXT_ENTRY: Final = re.compile(r'([^\W\d]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|[^,{}
 class KnownValue:
     """A variable that conditions can use. `kind` is choice, text, yes-no, number, date or any.
 
-    With `all_asked`, the kinds "choices" and "rows" also occur.
+    With `include_all_fields`, the kinds "choices" and "rows" also occur.
     """
 
     name: str
@@ -65,8 +70,8 @@ class KnownValue:
     kind: str = ANY
     choices: tuple[tuple[str, str], ...] = ()  # Pairs of value and label.
     step: str = ""  # The name of the step that sets the value.
-    columns: tuple[KnownValue, ...] = ()  # of rows
-    unit: str = ""  # of a number
+    columns: tuple[KnownValue, ...] = ()  # The columns, for the kind "rows".
+    unit: str = ""  # The unit of a number.
     limits: tuple[Decimal | None, Decimal | None] = (None, None)  # The minimum and maximum.
     is_whole: bool = False  # a number without decimals
     source_choices: tuple[tuple[str, str], ...] = ()  # value and untranslated label
@@ -91,7 +96,7 @@ class KnownValues:
     """The values of a draft's or a version's processes."""
 
     def __init__(self, processes: Iterable[Process], files: Mapping[str, bytes], *, all_asked: bool = False) -> None:
-        """Index the processes. `all_asked` includes form fields that no condition can compare, such as lists."""
+        """Index the processes. `include_all_fields` adds form fields that no condition can compare, such as lists."""
         self._process_of = {name: process for process in processes for name in process.elements}
         self._files = files
         self._all_asked = all_asked
@@ -201,6 +206,7 @@ class KnownValues:
                 yield from _mapped_values(results.get(source), mapping.target, element)
 
     def _results(self, element: Element) -> Iterator[KnownValue]:
+        """Yield the values that a step's form, decision or script produces, before any output mapping."""
         step = translated(element.name)
         form_id = element.user_task.form_id if element.user_task is not None else None
         if form_id in self._forms:
@@ -264,6 +270,7 @@ class _ValueSources:
     def __init__(self, process: Process, outputs_of: Callable[[Element], Iterable[KnownValue]]) -> None:
         self._order = StepOrder(process)
         self._steps: dict[KnownValue, int] = {}  # For each value, a bit set of the steps that set it.
+        # By value and step position: two sort keys (latest step first, then output order) and the value.
         self._outputs: dict[tuple[KnownValue, int], tuple[int, int, KnownValue]] = {}
         for position, name in enumerate(self._order.steps):
             for number, value in enumerate(outputs_of(process.elements[name])):
@@ -303,6 +310,7 @@ def contract_values(contract: Contract) -> Iterator[KnownValue]:
         else:
             kind = "yes-no"
         choices = tuple((value, translated(label)) for value, label in table_input.choices.items())
+        # A number whose values have documented meanings is a code, so its range is known.
         is_numbered_case = kind == "number" and name in contract.meanings
         limits = (
             (Decimal(min(table_input.numbers)), Decimal(max(table_input.numbers))) if is_numbered_case else (None, None)

@@ -28,7 +28,9 @@ _CASE: Final = re.compile(rf'if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then 
 class AssignmentByResult:
     """A variable and the assignee for each answer, in diagram syntax. An empty assignee is not yet chosen."""
 
+    # The name of the variable.
     value: str
+    # The assignee for each answer, keyed by the answer's FEEL literal.
     cases: Mapping[str, str]
     otherwise: str
 

@@ -1,8 +1,11 @@
 """Analyses a decision table for problems that its rules do not make obvious.
 
 The analysis reports the cases that no rule matches and their result, values that never occur, and rules that never
-apply. The constants of a column divide its values into a few groups, so testing one value of each group is as good as
+apply. The constants of a column divide its values into a few groups, so testing one sample of each group is as good as
 testing all. The analysis claims nothing about a cell that tests more than constants.
+
+Each input column is an axis, and a rule is one set of sample indexes for each axis. Subtracting such rules from one
+another shows which cases remain uncovered.
 """
 
 from __future__ import annotations
@@ -31,6 +34,7 @@ from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, format_c
 
 _MAX_CHECKS: Final = 30_000
 _MAX_GAPS_LISTED: Final = 5
+# Evaluation needs a time, but constant cells do not depend on it.
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _TEXTS: Final = re.compile(r'"(?:[^"\\]|\\["\\])*"')
 _DAYS: Final = re.compile(r'(?:date\(\s*|@)"(\d{4}-\d\d-\d\d)"(?:\s*\))?')
@@ -53,6 +57,7 @@ class ColumnSamples:
     name: str
     kind: str
     values: Sequence[object]
+    # The process variable that the column reads, if it is known.
     source: KnownValue | None
     named: frozenset[object]
 
@@ -67,6 +72,7 @@ class ColumnSamples:
         least = min([Decimal(0), *(boundary for boundary in self._boundaries if isinstance(boundary, Decimal))])
         numbers = [Decimal(str(sample)) for sample in self.values]
         unit = (self.source.unit if self.source else "") or unit_from_label(self.name)
+        # Any unit except baht and points ("คะแนน") counts whole things.
         is_count = (self.source is not None and self.source.is_whole) or (unit and BAHT not in unit and unit != "คะแนน")
 
         def can_occur(at: int) -> bool:
@@ -263,6 +269,7 @@ class _TableAnalysis:
         )
         name = translated(column.label) or (source.label if source else column.text)
         named = {literal for cell in constants for literal in _texts_in(cell)} if kind == TEXT else set()
+        # The last sample is None, for an empty input, which is not reported as a gap.
         self._axes.append(ColumnSamples(name, kind, values[:-1], source, frozenset({*numbers, *named})))
         matches: dict[str, MatchSet | None] = {}
         for text in texts:
@@ -290,9 +297,9 @@ class _TableAnalysis:
                 break
         return remaining
 
-    def _spend(self, tries: int) -> None:
+    def _spend(self, check_count: int) -> None:
         """Count work towards the limit, and stop the analysis if it would keep the user waiting."""
-        self._tries += tries
+        self._tries += check_count
         if self._tries > _MAX_CHECKS or len(self._rules) ** 2 > 10 * _MAX_CHECKS:
             raise _TooLarge
 
@@ -334,6 +341,7 @@ def _sample_values(cells: Sequence[str], kind: str, source: KnownValue | None) -
     if kind == TEXT:
         named = {text for cell in cells for text in _texts_in(cell)}
         is_choice = source is not None and source.kind == "choice" and source.choices
+        # The joined text with "…" differs from every constant, so it stands for any other text.
         samples = [*dict(source.choices)] if source and is_choice else [*sorted(named), "".join(named) + "…"]
     elif kind == NUMBER:
         minimum, maximum = source.limits if source else (None, None)

@@ -1,7 +1,8 @@
 """Converts decision table cells between FEEL and what users type: `เห็นชอบ, เลื่อน`, `5–10`, `1/10/2570`.
 
-A cell that this notation cannot express is typed and shown as FEEL after an equals sign. Input that does not suit its
-column is stored as a text, and validation reports it at the cell.
+Users type lists of choices, ranges, and dates with Buddhist years. A cell that this notation cannot express is typed
+and shown as FEEL after an equals sign. Input that does not suit its column is stored as a text, and validation reports
+it at the cell. `is_test` is true for an input cell, which holds a condition, and false for a result.
 """
 
 from __future__ import annotations
@@ -49,6 +50,7 @@ _TESTS: Final = {
         (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])") for kind, value in _VALUES.items()
     )
 }
+# Splits alternatives at a comma or the Thai "or", except in "or equal to".
 _OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
 _OPERATOR_SYMBOLS: Final = (("≥", ">="), ("≤", "<="))
 _EARLIEST_BUDDHIST: Final = 2400
@@ -125,8 +127,10 @@ def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels =
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
     if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUES}:
+        # In a column without a type, try the text as a number first.
         amount = cell_to_feel(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
-        return typed if amount.startswith('"') else amount  # FEEL would read `เกิน 500,000` as a name and a zero
+        # FEEL would misread `เกิน 500,000` ("over 500,000").
+        return typed if amount.startswith('"') else amount
     if kind == YES_NO:
         return _boolean_literal(typed) or _quoted(typed)
     if kind == TEXT:

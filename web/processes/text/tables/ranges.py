@@ -1,4 +1,8 @@
-"""Parses limits as officials write them: `เกิน 500,000`, `30 วันขึ้นไป`, `ตั้งแต่ 5 ถึง 10`, `เกิน 5 แต่ไม่เกิน 10`."""
+"""Parses the limits in a decision table's cell as Thai officials write them.
+
+Examples are `เกิน 500,000` (over 500,000), `30 วันขึ้นไป` (30 days or more), `ตั้งแต่ 5 ถึง 10` (from 5 to 10) and
+`เกิน 5 แต่ไม่เกิน 10` (over 5 but at most 10).
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,7 @@ _SUFFIX_OPERATORS: Final = {"ขึ้นไป": ">=", "เป็นต้น�
 _PREFIX: Final = "|".join(sorted(_PREFIX_OPERATORS, key=len, reverse=True))
 _VALUE: Final = r"(?:วันที่ ?)?(-?\d.*?)"
 _ONE_BOUND: Final = re.compile(rf"({_PREFIX})? ?{_VALUE} ?({'|'.join(_SUFFIX_OPERATORS)})?")
+# The groups are the first bound, the second bound's operator, a bare "and", and the second value.
 _TWO_BOUNDS: Final = re.compile(rf"(\D*\d.*?) ?(?:(?:แต่|และ|and|but)? ?({_PREFIX})|[-–]|(และ)) ?{_VALUE}")
 
 Bound = tuple[str, str]
@@ -31,7 +36,7 @@ def bounds_in(text: str) -> list[Bound]:
     match = _TWO_BOUNDS.fullmatch(text)
     if match is None or (first := _bound(match[1])) is None:
         return [single] if (single := _bound(text)) else []
-    if match[3] and not text.startswith("ระหว่าง"):  # `5 และ 10` are two values
+    if match[3] and not text.startswith("ระหว่าง"):  # Without "between", "5 and 10" means two values.
         return []
     second = (_PREFIX_OPERATORS[match[2]] if match[2] else "<=", match[4])
     low, high = sorted([(first[0] or ">=", first[1]), second], key=lambda bound: bound[0].startswith("<"))
