@@ -53,6 +53,7 @@ def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str
     changes: defaultdict[tuple[str, str], list[list[ChangeUnits]]] = defaultdict(list)
     for entry in entries:
         if entry.act is ChangeAction.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
+            # `said` is the pair of an entry's old and new field values.
             changes[entry.uid, entry.field].append([budget_of(side) for side in entry.said])
     conflicts = {}
     for (uid, field), field_changes in changes.items():

@@ -85,8 +85,8 @@ def find_changes_by_others(
             names[uid] = entry["body"].get("name", "")
         else:
             project_of[uid] = entry["parent"]
-    office_edits = by_office & log.uid.in_({row.uid for row in rows}) & ~has_action(ChangeAction.MOVED)
-    office_entries = change_log.latest(office_edits, most=_MAX_ENTRIES) if rows else ()
+    is_office_edit = by_office & log.uid.in_({row.uid for row in rows}) & ~has_action(ChangeAction.MOVED)
+    office_entries = change_log.latest(is_office_edit, most=_MAX_ENTRIES) if rows else ()
     summaries: dict[str, ChangesByOthers] = {}
     for row, cells in _not_overwritten(rows, office_entries):
         if (uid := project_of.get(row.uid, row.uid)) in names:
@@ -110,6 +110,7 @@ def _not_overwritten(
     # an object's ID with a cell, a field, or "" for the whole object
     overwritten: set[tuple[str, int | str]] = set()
     for row in sorted((*other_entries, *office_entries), key=lambda entry: -entry.id):
+        # `said` is the pair of an entry's old and new field values.
         before, after = map(_cells, row.said)
         cells = {cell for cell in before.keys() | after.keys() if before.get(cell) != after.get(cell)}
         touched = cells if cells and row.field else {row.field}

@@ -113,6 +113,7 @@ def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
     for entry in entries:
         change = changes.setdefault((entry.uid, entry.act), TouchedObject(entry.uid, entry.act))
         if entry.act is ChangeAction.CHANGED:
+            # `said` is the pair of an entry's old and new field values.
             old, new = map(split_into_change_units, entry.said)
             differing = [key for key in old | new if old.get(key) != new.get(key)]
             change.old = {key: old.get(key) for key in differing} | change.old

@@ -225,6 +225,7 @@ class Reversal:
         overwriting_later = current
         clashing = set[str]()
         for entry in (logged for logged in entries if logged.act is ChangeAction.CHANGED):
+            # `said` is the pair of an entry's old and new field values.
             old, new = map(split_into_change_units, entry.said)
             if uid in self._in_conflict:  # `_restore_budget` handles the budget
                 budget = {key for side in entry.said for key in budget_of(side)}

@@ -1,6 +1,7 @@
 """Finds the cells that people edited after a list import, so that the next import keeps their edits.
 
-A list is a spreadsheet of projects or indicators. A cell is named after its column, such as `name` or `money.2028`.
+A list is a spreadsheet of projects or indicators. A cell is named after its column, such as `name` or `money.2028`. In
+a change log entry, `by_list` means that an import wrote it, and `said` holds its old and new values.
 """
 
 from __future__ import annotations
