@@ -1,4 +1,8 @@
-"""The `content_*` tables, which store each plan's working copy, its changes and its sealed files."""
+"""The `content_*` tables, which store each plan's working copy, its changes and its sealed files.
+
+The working copy is the editable content. A sealed file is the read-only JSON of a submitted edition. `actor` is a
+user's ID, and `capacity` is the position in which that user acted.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,7 @@ class ContentObject(Base):
     body: Mapped[Txt]  # canonical JSON
     derived_from: Mapped[Txt | None]  # canonical JSON: plan, edition, uid
     revision: Mapped[int]  # the revision of the body
+    # carried over or generated, and not yet reviewed by a writer
     unseen: Mapped[bool]
 
 
@@ -44,6 +49,7 @@ class ContentChange(Base):
     edition: Mapped[int]  # the number of the draft
     uid: Mapped[Txt]
     revision: Mapped[int]  # the object's revision after the change
+    # the action, such as added or changed
     act: Mapped[Txt]
     field: Mapped[Txt]  # empty if the change concerns the whole object
     old: Mapped[Txt | None]  # JSON
@@ -61,6 +67,7 @@ class ContentAssignment(Base):
 
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
     uid: Mapped[Txt] = mapped_column(primary_key=True)
+    # the office's position that writes the object
     position: Mapped[Txt]
     run: Mapped[Txt]  # the id of the instance that has the task
 
@@ -91,7 +98,7 @@ class ContentImage(Base):
 
 
 class FindingRule(Base, FromRequest):
-    """The setting for one kind of finding at one step.
+    """How strictly one kind of finding from the automatic checks blocks one step of a process.
 
     A trigger makes the table append-only, and the latest row applies.
     """
@@ -102,7 +109,9 @@ class FindingRule(Base, FromRequest):
     id: Mapped[Key]
     process_id: Mapped[Txt]
     element_id: Mapped[Txt]
+    # the kind of finding
     code: Mapped[Txt]
+    # whether it must be fixed, may be dismissed with a reason, or is ignored
     demand: Mapped[Txt]
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
@@ -118,9 +127,12 @@ class SealedProject(Base):
     uid: Mapped[Txt] = mapped_column(primary_key=True)
     position: Mapped[int]
     name: Mapped[Txt]
+    # the names of the lead offices
     leads: Mapped[Txt]
     places: Mapped[Txt]
+    # the requested budget
     satang: Mapped[Ref]
+    # the text that searches match
     words: Mapped[Txt]
     offices: Mapped[Txt]  # codes, each surrounded by spaces
     areas: Mapped[Txt]  # codes, each surrounded by spaces; a province is given by its digits
@@ -183,6 +195,7 @@ class ContentComment(Base):
     anchor: Mapped[Txt] = mapped_column(default="", server_default="")  # a block's id or a cell's key in a chapter
     quote: Mapped[Txt]
     text: Mapped[Txt]
+    # the person who is asked to resolve the comment
     owner: Mapped[Txt]
     owner_position: Mapped[Txt]
     asked_by: Mapped[Txt]
@@ -206,5 +219,6 @@ class ContentPresence(Base):
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
     person_id: Mapped[Txt]
     uid: Mapped[Txt]
+    # the field or paragraph that the user is editing
     spot: Mapped[Txt]
     seen_at: Mapped[Moment]

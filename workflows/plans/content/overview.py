@@ -1,4 +1,7 @@
-"""Summarises an edition for the plan's page and its signer: vision, money by issue and main indicators."""
+"""Summarises an edition for the plan's page and its signer: vision, money by issue and main indicators.
+
+An issue is one of the plan's strategic themes. Amounts are in satang.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Converts a project's budget to list cells, and applies imported budget cells to its activities."""
+"""Converts a project's budget to spreadsheet cells, and applies imported cells to its activities.
+
+Amounts are in satang, and yearly cells have names such as `money.2028`. A `Doubt` marks a cell that needs review, and a
+project's `typed` entries keep the text of cells that could not be stored.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +41,7 @@ def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[
 
 
 def with_money(
-    line: ListRow, project: Project, activities: Sequence[Item[Activity]], outcome: RowOutcome
+    row: ListRow, project: Project, activities: Sequence[Item[Activity]], outcome: RowOutcome
 ) -> tuple[Project, Activity]:
     """Return a project and its only activity after applying a row's budget cells.
 
@@ -46,9 +50,9 @@ def with_money(
     activity = activities[0].body if len(activities) == 1 else Activity(name=project.name)
     is_divided = len(activities) > 1
     requests = _requested_amounts(*(activity_item.body for activity_item in activities))
-    source = line.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
+    source = row.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
     expense = next((request.expense for request in requests), "")
-    for year, value in line.of_years(MONEY).items():
+    for year, value in row.of_years(MONEY).items():
         cell_name = f"{MONEY}.{year}"
         year_requests = [request for request in requests if request.year == year]
         project = replace(
@@ -78,23 +82,24 @@ def with_money(
             activity = replace(activity, money=tuple(money))
             outcome.changed.add(SOURCE)
     requests = requests if is_divided else _requested_amounts(activity)
+    # The source is stored with each amount, so it is kept as text while there is no amount.
     project = replace(project, typed=outcome.keep_typed(project.typed, SOURCE, None if requests else source))
-    return _with_total(line, project, requests, outcome), activity
+    return _with_total(row, project, requests, outcome), activity
 
 
-def _with_total(line: ListRow, project: Project, requests: Sequence[Money], outcome: RowOutcome) -> Project:
+def _with_total(row: ListRow, project: Project, requests: Sequence[Money], outcome: RowOutcome) -> Project:
     """Return the project with the row's total as its stated total, where one is needed.
 
     The total is stored if the project already states it, or if it equals neither the sum of the row's years nor the sum
     of all the project's requests.
     """
-    if TOTAL not in line.cells:
+    if TOTAL not in row.cells:
         return project
-    total = line.cells[TOTAL]
+    total = row.cells[TOTAL]
     typed = outcome.keep_typed(project.typed, TOTAL, _flag_invalid_amount(total, TOTAL, outcome))
     if not isinstance(total, int) or TOTAL in outcome.doubts:
         return replace(project, typed=typed)
-    row_sum = sum(value for value in line.of_years(MONEY).values() if isinstance(value, int))
+    row_sum = sum(value for value in row.of_years(MONEY).values() if isinstance(value, int))
     stated = None if total != project.stated_total and total in (row_sum, _sum_satang(requests)) else total
     if stated != project.stated_total or (outcome.changed and total != outcome.before.get(TOTAL)):
         outcome.changed.add(TOTAL)

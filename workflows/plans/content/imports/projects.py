@@ -1,4 +1,8 @@
-"""Converts projects to list rows, matches imported rows to projects and calculates their changes."""
+"""Converts projects to list rows, matches imported rows to projects and calculates their changes.
+
+The cell `unit` names the lead office, and `set` the group of projects to which a project belongs. A guess is an
+uncertain match of a name, which is applied only if its key is in `confirmed`. A `Doubt` marks a cell for review.
+"""
 
 from __future__ import annotations
 
@@ -92,36 +96,36 @@ class ProjectLines:
         links = (link for project in content.every(Project) for link in project.body.links)
         self._guidelines = {key_of(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
 
-    def reclassify_programme(self, line: ListRow) -> ListRow:
+    def reclassify_programme(self, row: ListRow) -> ListRow:
         """Return the row with its programme cell moved to the guideline cell if it names a guideline.
 
         Offices write either a programme or a guideline in the programme column.
         """
-        text = line.text(Kind.PROGRAMME)
-        if not text or Kind.GUIDELINE in line.cells or self._names[Kind.PROGRAMME].find(text)[0] is not None:
-            return line
+        text = row.text(Kind.PROGRAMME)
+        if not text or Kind.GUIDELINE in row.cells or self._names[Kind.PROGRAMME].find(text)[0] is not None:
+            return row
         guideline, is_guessed = self._names[Kind.GUIDELINE].find(text)
         if key_of(text) not in self._guidelines and (guideline is None or is_guessed):
-            return line
-        cells = {str(Kind.GUIDELINE) if name == Kind.PROGRAMME else name: value for name, value in line.cells.items()}
-        return replace(line, cells=cells)
+            return row
+        cells = {str(Kind.GUIDELINE) if name == Kind.PROGRAMME else name: value for name, value in row.cells.items()}
+        return replace(row, cells=cells)
 
-    def matching_projects(self, line: ListRow) -> list[Item[Project]]:
+    def matching_projects(self, row: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name and place.
 
         The same name in another place is a different project. If no place matches, a project matches when it or the row
         has no place.
         """
-        place = line.text("place")
-        spellings = self._spellings(line)
-        candidates = [(project, _place_key(project)) for project in self._projects_by_name[key_of(line.text("name"))]]
+        place = row.text("place")
+        spellings = self._spellings(row)
+        candidates = [(project, _place_key(project)) for project in self._projects_by_name[key_of(row.text("name"))]]
         in_same_place = [project for project, place_key in candidates if place_key in spellings]
         return in_same_place or [project for project, place_key in candidates if not (place_key and place)]
 
-    def namesakes(self, line: ListRow) -> list[Item[Project]]:
+    def namesakes(self, row: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name in any place, unless a different office leads them."""
-        projects = self._projects_by_name[key_of(line.text("name"))]
-        office = self._surroundings.office(line.text("unit")) if projects and line.text("unit") else None
+        projects = self._projects_by_name[key_of(row.text("name"))]
+        office = self._surroundings.office(row.text("unit")) if projects and row.text("unit") else None
         leads = (
             {party.unit for party in project.body.parties if party.part is Part.LEADS and party.unit}
             for project in projects
@@ -132,34 +136,34 @@ class ProjectLines:
             if not (office and lead_offices) or office in lead_offices
         ]
 
-    def renamed(self, line: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
+    def renamed(self, row: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
         """Yield the projects that a row may have renamed.
 
         These have the row's place and office, and either a similar name or the same amounts in several years.
 
         Without a place, a similar name counts only together with the same money.
         """
-        money = asked_by_year(line.of_years(MONEY))
-        name = line.text("name")
-        for place in sorted(spelling for spelling in self._spellings(line) if spelling in self._traits_by_place):
+        money = asked_by_year(row.of_years(MONEY))
+        name = row.text("name")
+        for place in sorted(spelling for spelling in self._spellings(row) if spelling in self._traits_by_place):
             name_bits = trigram_bitmap(extract_trigrams(name))
             nearby = chain(self._traits_by_place.get((place, money), ()), self._traits_by_place[place])
             candidates = islice((traits for traits in nearby if traits[0].uid not in excluded_uids), _MAX_RANKED)
             scores: dict[str, tuple[bool, int, bool, Item[Project]]] = {}
             for project, area, project_money, project_bits in candidates:
-                if place or area == line.area:
+                if place or area == row.area:
                     shares_years = len(money & project_money) > 1
                     similarity = (name_bits & project_bits).bit_count()
                     scores[project.uid] = (shares_years, similarity, project_money == money, project)
             best_scores = nlargest(_MAX_COMPARED, scores.values(), key=itemgetter(0, 1, 2))
             for shares_years, _similarity, has_same_money, project in best_scores:
                 old_name = project.body.name
-                if place or line.area:
+                if place or row.area:
                     is_supported = has_same_money or not mention_different_villages(old_name, name)
                 else:
                     is_supported = has_same_money and bool(money)
                 is_plausible = shares_years or (is_supported and may_be_renamed(old_name, name))
-                if is_plausible and "unit" not in self.outcome(line, project).changed:
+                if is_plausible and "unit" not in self.outcome(row, project).changed:
                     yield project
 
     @cached_property
@@ -175,9 +179,9 @@ class ProjectLines:
                 index.setdefault(key, []).append(traits)
         return index
 
-    def _spellings(self, line: ListRow) -> set[str]:
+    def _spellings(self, row: ListRow) -> set[str]:
         """Return the matching keys of a row's place, as typed and as the register spells it."""
-        return {key_of(line.text("place")), key_of(self._surroundings.spelt(line.text("place")))}
+        return {key_of(row.text("place")), key_of(self._surroundings.spelt(row.text("place")))}
 
     def outcome(self, line: ListRow, existing: Item[Project] | None) -> RowOutcome:
         """Return the changes that a row makes to an existing project, or the new project that it creates."""
@@ -209,11 +213,11 @@ class ProjectLines:
             outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
         return outcome
 
-    def with_office_and_place(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
+    def with_office_and_place(self, row: ListRow, body: B, outcome: RowOutcome) -> B:
         """Return a project or an activity with the offices and places that a row names."""
-        return self._with_places(line, self._with_lead_offices(line, body, outcome), outcome)
+        return self._with_places(row, self._with_lead_offices(row, body, outcome), outcome)
 
-    def _with_links(self, line: ListRow, kind: Kind, body: Project, outcome: RowOutcome) -> Project:
+    def _with_links(self, row: ListRow, kind: Kind, body: Project, outcome: RowOutcome) -> Project:
         """Return the project with the links of one kind that a row names."""
         old_links = [link for link in body.links if link.kind is kind]
 
@@ -221,7 +225,7 @@ class ProjectLines:
             if existing is not None and existing.uid in self._content.items:
                 return existing
             target, is_guessed = self._names[kind].find(typed)
-            if target is None and kind is Kind.PROGRAMME and Kind.GUIDELINE not in line.cells:
+            if target is None and kind is Kind.PROGRAMME and Kind.GUIDELINE not in row.cells:
                 target, is_guessed = self._names[Kind.GUIDELINE].find(typed)
             if target is None:
                 # an unmatched indicator belongs to the project
@@ -237,7 +241,7 @@ class ProjectLines:
             )
 
         links = _resolve_cell_names(
-            line,
+            row,
             kind,
             old_links,
             lambda link: (_link_name(self._content, link), link.typed),
@@ -250,7 +254,7 @@ class ProjectLines:
             return body
         return replace(body, links=(*other_links, *(link for link in links if link.uid not in linked_uids)))
 
-    def _with_lead_offices(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
+    def _with_lead_offices(self, row: ListRow, body: B, outcome: RowOutcome) -> B:
         old_leads: list[Party] = [party for party in body.parties if party.part is Part.LEADS]
 
         def resolve_party(typed: str, existing: Party | None) -> Party:
@@ -263,13 +267,13 @@ class ProjectLines:
             return next((lead for lead in old_leads if lead.unit == resolved.unit), resolved)
 
         leads: list[Party] = _resolve_cell_names(
-            line, "unit", old_leads, lambda lead: (_party_name(lead),), resolve_party, outcome=outcome
+            row, "unit", old_leads, lambda lead: (_party_name(lead),), resolve_party, outcome=outcome
         )
         if leads == old_leads:
             return body
         return replace(body, parties=(*leads, *(party for party in body.parties if party not in old_leads)))
 
-    def _with_places(self, line: ListRow, body: B, outcome: RowOutcome) -> B:
+    def _with_places(self, row: ListRow, body: B, outcome: RowOutcome) -> B:
         def resolve_place(typed: str, existing: Place | None) -> Place:
             if existing is not None and existing.area:
                 return existing
@@ -299,10 +303,10 @@ class ProjectLines:
             )
 
         places = _resolve_cell_names(
-            line, "place", body.places, lambda old_place: (place_name(old_place),), resolve_place, outcome=outcome
+            row, "place", body.places, lambda old_place: (place_name(old_place),), resolve_place, outcome=outcome
         )
-        if not places and line.area:  # the area comes from the project's name
-            places = [Place(area=line.area)]
+        if not places and row.area:  # the area comes from the project's name
+            places = [Place(area=row.area)]
             outcome.changed.add("place")
         return replace(body, places=tuple(places))
 
@@ -311,12 +315,12 @@ def _place_key(project: Item[Project]) -> str:
     return key_of(" ".join(place.text for place in project.body.places))
 
 
-def _with_point(line: ListRow, body: Project, outcome: RowOutcome) -> Project:
+def _with_point(row: ListRow, body: Project, outcome: RowOutcome) -> Project:
     """Return the project with the row's coordinates set on its first place."""
-    if not line.text(POINT):
+    if not row.text(POINT):
         return body
     first_place = next(iter(body.places), Place())
-    point = read_point(line.text(POINT))
+    point = read_point(row.text(POINT))
     outcome.before = {**outcome.before, POINT: format_coordinates(first_place)}
     if point is None:
         outcome.doubts[POINT] = (Doubt.NO_POINT, "")
@@ -327,7 +331,7 @@ def _with_point(line: ListRow, body: Project, outcome: RowOutcome) -> Project:
 
 
 def _resolve_cell_names(
-    line: ListRow,
+    row: ListRow,
     name: str,
     old_entries: Sequence[T],
     names_of: Callable[[T], Sequence[str]],
@@ -341,11 +345,11 @@ def _resolve_cell_names(
     a cell in an office's own list that has no new name. Leaving a name out is enough to remove it only in an exported
     workbook.
     """
-    text = line.text(name)
+    text = row.text(name)
     if not text:
         return list(old_entries)
     entries_by_name = {key_of(typed): entry for entry in old_entries for typed in names_of(entry) if typed}
-    has_no_new_name = line.uid is None and all(key_of(typed) in entries_by_name for typed in text.split("\n"))
+    has_no_new_name = row.uid is None and all(key_of(typed) in entries_by_name for typed in text.split("\n"))
     if has_no_new_name or comparable_text(text) == comparable_text(outcome.before.get(name)):
         entries = [resolve(names_of(entry)[0], entry) if names_of(entry)[0] else entry for entry in old_entries]
     else:

@@ -1,4 +1,9 @@
-"""Reads the rows of an exported workbook, or of an office's own list of projects or indicators."""
+"""Reads the rows of an exported workbook, or of an office's own list of projects or indicators.
+
+A finding is a problem that the reader noticed in the file. `choices` holds the user's answers to the reader's
+questions, and `column_fields` the meanings that the user gave to columns. An action plan is the budget request for one
+year.
+"""
 
 from __future__ import annotations
 
@@ -96,8 +101,10 @@ def unreadable_list_error(
     return combined_error
 
 
-def _check_province(opened: OpenedFile, listed: ParsedList, frame: Frame) -> ParsedList:
-    return replace(listed, findings=[*_other_province_findings(opened, listed.lines, frame), *listed.findings])
+def _check_province(opened: OpenedFile, parsed_list: ParsedList, frame: Frame) -> ParsedList:
+    return replace(
+        parsed_list, findings=[*_other_province_findings(opened, parsed_list.lines, frame), *parsed_list.findings]
+    )
 
 
 def _other_province_findings(opened: OpenedFile, lines: Sequence[ListRow], frame: Frame) -> list[ReaderFinding]:
@@ -148,6 +155,7 @@ def _read_project_list(
         project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
     unreadable_cells = _unreadable_number_cells(project_list.findings)
     continuation_cells: defaultdict[RowLocation | None, list[tuple[str, Value]]] = defaultdict(list)
+    # A JOINED finding marks a row (`at`) that continues the project in an earlier row (`other`).
     for finding in (finding for finding in project_list.findings if finding.code is Code.JOINED):
         continuation_cells[finding.other] += unreadable_cells[finding.at].items()
     lines = []

@@ -51,32 +51,30 @@ def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, ob
     }
 
 
-def refresh_unedited_cells(line: ListRow, plan_cells: Mapping[str, Value]) -> ListRow:
+def refresh_unedited_cells(row: ListRow, plan_cells: Mapping[str, Value]) -> ListRow:
     """Return the row with the plan's current values in the cells that were not edited in the file.
 
     A total that is only the sum of the years is cleared, so that it follows the yearly amounts.
     """
-    edited = changed_since(line.cells, line.stamp, line.cells)
-    cells = {name: value if name in edited else plan_cells.get(name) for name, value in line.cells.items()}
-    if TOTAL in cells and _total_equals_sum(plan_cells) and (TOTAL not in edited or _total_equals_sum(line.cells)):
+    edited = changed_since(row.cells, row.stamp, row.cells)
+    cells = {name: value if name in edited else plan_cells.get(name) for name, value in row.cells.items()}
+    if TOTAL in cells and _total_equals_sum(plan_cells) and (TOTAL not in edited or _total_equals_sum(row.cells)):
         cells[TOTAL] = None
-    return replace(line, cells=cells)
+    return replace(row, cells=cells)
 
 
-def conflicting_years(line: ListRow, plan_cells: Mapping[str, Value]) -> dict[str, Value]:
+def conflicting_years(row: ListRow, plan_cells: Mapping[str, Value]) -> dict[str, Value]:
     """Return the row's amounts for all years if they cannot be merged with the plan's year by year."""
-    exported_hashes = _parse_cell_hashes(line.stamp)
-    years = (name for name in (*line.cells, *plan_cells) if name.startswith(f"{MONEY}."))
+    exported_hashes = _parse_cell_hashes(row.stamp)
+    years = (name for name in (*row.cells, *plan_cells) if name.startswith(f"{MONEY}."))
     # Ignore the years whose columns were deleted from the workbook.
-    names = [
-        name for name in years if name in line.cells or _short_hash(name, _NAME_HASH_LENGTH) not in exported_hashes
-    ]
+    names = [name for name in years if name in row.cells or _short_hash(name, _NAME_HASH_LENGTH) not in exported_hashes]
     base = {name: exported_hashes.get(_short_hash(name, _NAME_HASH_LENGTH)) for name in names}
     file_hashes, plan_hashes = (
         {name: _short_hash(text, _VALUE_HASH_LENGTH) for name in names if (text := comparable_text(side.get(name)))}
-        for side in (line.cells, plan_cells)
+        for side in (row.cells, plan_cells)
     )
-    return {name: line.cells.get(name) for name in names} if years_conflict(base, file_hashes, plan_hashes) else {}
+    return {name: row.cells.get(name) for name in names} if years_conflict(base, file_hashes, plan_hashes) else {}
 
 
 def _parse_cell_hashes(stamp: str) -> dict[str, str]:

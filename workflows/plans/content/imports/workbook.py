@@ -1,6 +1,7 @@
 """The workbook in which projects, indicators and activities are exported and imported again.
 
-Each row carries its uid and a stamp of its cells. On import, the stamp shows whether the file or the plan changed.
+Each row carries its uid and a stamp, which holds hashes of its cells. On import, the stamp shows whether the file or
+the plan changed.
 """
 
 from __future__ import annotations
@@ -273,6 +274,7 @@ def _read_sheet_rows(sheet: Sheet, kind: ListKind, findings: list[ReaderFinding]
         cells: dict[str, Value] = {}
         raw_numbers: dict[str, str] = {}
         for name, index in columns.items():
+            # This workbook's columns are in plain units, not in thousands or millions.
             value = in_unit(sheet_row.values[index], 1) if index < len(sheet_row.values) else None
             if (sheet_row.number, index) in uncomputed_cells:
                 continue

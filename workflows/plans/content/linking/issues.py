@@ -1,4 +1,7 @@
-"""Gives a plan that consists only of lists the development issues that those lists name."""
+"""Derives the development issues (strategic themes) of a plan that consists only of imported lists.
+
+Such lists name each project's issue as free text, which is kept in a link's `typed` field.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,7 @@ def find_issue(content: Content, name: str) -> Item[Issue] | None:
 def with_issues(content: Content) -> Content:
     """Return the content with an issue for each typed name, unless it has issues of its own. Nothing is stored.
 
-    The uids follow from the names, so every reading of a sealed edition gives the same ones.
+    The uids follow from the names, so every reading of a read-only edition gives the same ones.
     """
     return content if content.every(Issue) else _with_named_issues(content)
 

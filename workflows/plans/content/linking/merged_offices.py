@@ -1,4 +1,4 @@
-"""Replaces a merged duplicate with the office that stays, in content that is not sealed."""
+"""Updates a plan's content after two entries for the same office were merged in the register."""
 
 from __future__ import annotations
 

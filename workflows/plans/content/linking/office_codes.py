@@ -60,10 +60,14 @@ def _corrections(session: Session, codes: Collection[str]) -> tuple[set[str], di
 
 
 def _has_lost_name(code: str, history: Sequence[str], name: str, *, is_taken: bool) -> bool:
-    """Return whether `name` is a former name that no longer refers to the office."""
+    """Return whether `name` is a former name that no longer refers to the office.
+
+    `history` lists the office's names, the current one last. `is_taken` means that another office has `name` now.
+    """
     if (province := province_of(code)) is None:
         return False
     keys = [unique_office_key(former, province=provinces()[province].name_th) for former in history]
+    # If the office returned to an earlier name, the names in between were undone.
     lost = keys if is_taken else keys[keys.index(keys[-1]) :]
     former_names = {key: code for key in lost if key != keys[-1]}
     return Surroundings(province, {province: former_names}).office(name) == code

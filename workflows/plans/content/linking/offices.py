@@ -1,6 +1,7 @@
-"""Links typed office names to the register.
+"""Links the office names that were typed in plans to the register of offices.
 
-A sealed edition is linked each time it is read. A draft is linked when the register changes.
+A submitted (sealed) edition cannot change, so it is linked each time it is read. A draft is linked when the register
+changes.
 """
 
 from __future__ import annotations

@@ -22,7 +22,7 @@ _NOT_IN_FORCE: Final = (DocumentState.REJECTED, DocumentState.SUPERSEDED, Docume
 
 @dataclass(frozen=True, slots=True)
 class SourceEdition:
-    """A sealed edition of a development plan."""
+    """A submitted, read-only (sealed) edition of a development plan, with the hash of its content."""
 
     plan: str
     edition: int

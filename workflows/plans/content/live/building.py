@@ -1,4 +1,7 @@
-"""Builds live blocks and the parts of their results. The texts are Thai, like the plan."""
+"""Builds live blocks and the parts of their results. The texts are Thai, like the plan.
+
+A live block is a chart, map or table in a chapter that stores a query (`Live`) and is drawn from the current data.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +38,7 @@ class LiveResult(NamedTuple):
     chart: str = ""
 
 
+# The notice that replaces data which is not public or no longer exists.
 UNAVAILABLE: Final = LiveResult("ข้อมูลที่ยังแสดงไม่ได้", table=table_of([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
 
 
@@ -77,7 +81,7 @@ def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows
 
 
 def period_text(period: str) -> str:
-    """Return "2565", "ไตรมาส 4/2565", "ธ.ค. 2565" or "5 ธ.ค. 2565"."""
+    """Format a period such as "2022", "2022-Q4", "2022-12" or "2022-12-05" in Thai, with its Buddhist year."""
     year = to_buddhist_year(int(period[:4]))
     part = period[5:7]
     day = period[8:]

@@ -1,4 +1,8 @@
-"""Draws a catalogue measure as a chart, map or table."""
+"""Draws a measure, which is a statistic in the data catalogue, as a chart, map or table for a chapter.
+
+The query (`Live`) shows the main series over time ("trend"), by category ("groups"), or next to other areas
+("districts", "nearby", "provinces"). A break is a change of method or boundary across which values are not comparable.
+"""
 
 from __future__ import annotations
 
@@ -46,16 +50,16 @@ _NOTES: Final[Mapping[str, str]] = {
 _BREAKS: Final = {"method": "เปลี่ยนวิธีวัด", "area": "เปลี่ยนเขตพื้นที่"}
 
 
-def data_result(dataset: Dataset, unit: str, live: Live) -> LiveResult:
+def data_result(dataset: Dataset, plan_unit: str, live: Live) -> LiveResult:
     """Run a query up to its `period`, or else the latest one. A chart with too many series becomes a table."""
-    main = main_series(dataset, unit, id_parameter(live, "series"))
+    main = main_series(dataset, plan_unit, id_parameter(live, "series"))
     calculation = parameter(live, "calculation")
     if main and calculation:
         dataset = calculated_dataset(dataset, main, calculation)
-        main = main_series(dataset, unit, main.series_id)
-    if main is None or not (all_series := series_to_compare(dataset, unit, main, live.query)):
+        main = main_series(dataset, plan_unit, main.series_id)
+    if main is None or not (all_series := series_to_compare(dataset, plan_unit, main, live.query)):
         return UNAVAILABLE
-    view = live.view if live.view in views_for(live.query, unit, len(all_series)) else View.TABLE
+    view = live.view if live.view in views_for(live.query, plan_unit, len(all_series)) else View.TABLE
     series = all_series[:MAX_ROWS]
     values = list(dataset.values(series))
     last_period = parameter(live, "period") or _latest_period(values, main)
@@ -67,7 +71,7 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> LiveResult:
     visible_values = {(value.series, value.period): value for value in values if value.period in periods}
     selection = _Selection(
         query=live.query,
-        home=unit,
+        home=plan_unit,
         unit=dataset.description.unit,
         main=main,
         series=series,
@@ -108,7 +112,9 @@ class _Selection:
     values: Mapping[tuple[ReleasedSeries, str], PublicValue]
 
     def scope(self) -> str:
+        """Return the part of the caption that names the areas or categories."""
         if self.query == "groups":
+            # `REPEAT` is an artificial dimension that only separates imported rows with the same labels.
             columns = (name for series in self.series for name in sorted({*series.dimensions} - {REPEAT}))
             # A column code such as "Attribute" does not belong in a Thai caption.
             names = "และ".join(dict.fromkeys("รายการ" if name.isascii() else name for name in columns))
@@ -116,6 +122,7 @@ class _Selection:
         return " ".join((*self.main.dimensions.values(), _SCOPES.get(self.query, self.main.area_name)))
 
     def notes(self) -> Iterator[str]:
+        """Yield the footnotes about values that are hidden for privacy, and about breaks."""
         if any(value.status == HIDDEN for value in self.values.values()):
             yield "ปกปิดบางค่าเพื่อมิให้ระบุตัวบุคคลได้"
         for series_break in self._breaks():

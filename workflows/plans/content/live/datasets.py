@@ -1,4 +1,8 @@
-"""Reads a measure for live blocks, always in its public form, so that hidden counts stay hidden."""
+"""Reads the statistics for live blocks, which are the generated charts and tables in chapters.
+
+A measure is a statistic in the data catalogue, and a release is its published snapshot. A measure is always read in its
+public form, so that counts which could identify people stay hidden.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +72,7 @@ def list_measures(session: Session, *where: ColumnElement[bool], limit: int) -> 
 
 
 def released_dataset(session: Session, release: Release) -> Dataset:
-    """Return the data of a release. Sealed editions use only released data."""
+    """Return the data of a release. Submitted editions use only released data."""
     series = list_series(session, release, limit=MAX_VALUES)
     return Dataset(release.description, series, lambda selected: released_values(session, release, series=selected))
 
@@ -79,6 +83,7 @@ def current_dataset(session: Session, cited: CitedMeasure) -> Dataset | None:
         terms = default_terms(session, cited.measure)
         # The owner has not yet chosen a contact, which no block shows.
         terms = replace(terms, contact_email=terms.contact_email or "preview@example.org")
+        # If the usual terms give no release, try again with provisional values included.
         for provisional in dict.fromkeys((terms.provisional, True)):
             try:
                 preview = preview_release(session, cited.measure, replace(terms, provisional=provisional))

@@ -1,4 +1,7 @@
-"""Keeps the hash of a draft in step with releases, so that a page opened before a release cannot seal it unnoticed."""
+"""Updates the hash of a draft when the statistics in its charts and tables (live blocks) are published.
+
+A page that was opened before such a release then cannot submit the changed draft unnoticed.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Drafts chapters from the data catalogue and from task answers. It only appends, and skips what the plan has."""
+"""Drafts chapters from the data catalogue and from task answers. It only appends what the plan lacks.
+
+A measure is a statistic in the catalogue, and is released once it has been published. A live block is a chart or table
+that is drawn from it. Each standard chapter has a purpose, such as "profile" or "comparison".
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ def unused_measure_condition(content: Content) -> ColumnElement[bool]:
     shown_measure_ids = {measure_of(block.live) for chapter in content.every(Section) for block in chapter.body.blocks}
     unit = content.frame.unit
     areas = [unit, *provinces_around(unit)]
+    # The first `PROVINCE` digits of a district's code identify its province.
     in_district = func.substr(Series.within, 1, PROVINCE).in_([area.removeprefix("TH-") for area in areas])
     series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
     local_series = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)

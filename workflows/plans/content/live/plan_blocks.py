@@ -1,4 +1,8 @@
-"""Draws the plan's own projects and requested money. Each amount counts once, so every table adds up to the total."""
+"""Draws the plan's own projects and requested money as a table, bar chart or map for a chapter.
+
+The query (`Live`) groups them by development issue, year, office or district. Each amount counts once, so every table
+adds up to the total. `PROVINCE` and `DISTRICT` are the lengths of those areas' codes.
+"""
 
 from __future__ import annotations
 
@@ -144,6 +148,7 @@ def _group_projects(content: Content, projects: Sequence[Item[Project]], query: 
     groups: defaultdict[str, _BudgetGroup] = defaultdict(_BudgetGroup)
     for project in projects:
         for names, money in _shares(content, project, query):
+            # Money with several names, or with none, goes into a group "several ..." or "unspecified ...".
             fallback_label = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
             key, label = names.popitem() if len(names) == 1 else (fallback_label, fallback_label)
             group = groups[key]

@@ -1,4 +1,8 @@
-"""Fills live blocks with their charts and tables, from released data and the plan's own projects only."""
+"""Fills live blocks, which store only a query, with their charts and tables.
+
+The results come only from the plan's own projects and from releases, which are the published snapshots of statistics
+(measures). They are stored for good when an edition is submitted (sealed).
+"""
 
 from __future__ import annotations
 

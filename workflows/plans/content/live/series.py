@@ -1,4 +1,8 @@
-"""Chooses the series that a catalogue query compares, and the views that suit them."""
+"""Chooses the series that a chart or table in a chapter compares, and the views that suit them.
+
+A series holds a statistic's values for one area and category. `unit` is the plan's province or cluster, and `PROVINCE`
+and `DISTRICT` are the lengths of those areas' codes.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +30,7 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 def series_by_relevance(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
     inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
+    # Series from imported rows that repeat the labels of another row come last.
     series = sorted(dataset.series, key=lambda candidate: REPEAT in candidate.dimensions)
     return sorted(
         series,

@@ -1,4 +1,4 @@
-"""Turns the answers to the analysis and survey tasks into blocks."""
+"""Turns the answers to a plan's SWOT analysis and public survey tasks into text for its chapters."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Hides from the public the data of a sealed edition that its owner has withdrawn since."""
+"""Hides from the public the statistics in a submitted edition that their owner has since withdrawn.
+
+A submitted edition is read-only (sealed), so its charts and tables (live blocks) still contain the numbers.
+"""
 
 from __future__ import annotations
 

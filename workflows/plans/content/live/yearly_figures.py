@@ -1,4 +1,7 @@
-"""Calculates yearly values or growth for a live block. It uses only public numbers, and only complete years."""
+"""Calculates yearly values or growth for a chart or table in a chapter.
+
+It uses only published (released) numbers, and only complete years.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +25,7 @@ from workflows.plans.content.live.datasets import Dataset
 def yearly_formulas(dataset: Dataset, measure: Measure, main: ReleasedSeries) -> list[Formula]:
     """Return the formulas that suit a series and give at least one figure."""
     values = list(dataset.values([main]))
+    # The 0 means that there is no population series for rates per head.
     formulas = formulas_for(measure, Series(id=main.series_id, period_kind=main.period_kind), 0)
     return [formula for formula in formulas if any(_figures(formula, main, values))]
 
@@ -64,7 +68,7 @@ def _figures(formula: Formula, series: ReleasedSeries, values: Sequence[PublicVa
         for value in values
         if value.number is not None
     )
-    # The break comes from the release, so that a later edit of the measure does not change a block.
+    # The date of a change of method comes from the release, so that a later edit of the measure has no effect.
     method_days = (dt.date.fromisoformat(day) for day, cause in series.breaks.items() if cause == "method")
     measure = Measure(method_since=next(method_days, None))
     numbers = InputSeries(measure, Series(area=series.area, period_kind=series.period_kind), inputs)

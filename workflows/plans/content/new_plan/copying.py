@@ -1,6 +1,8 @@
 """Copies content from another plan.
 
-Content from last year's plan keeps its uids. A cluster's copy gets new uids and records its origin.
+Content from last year's plan keeps its uids. A project that a cluster copies from a province gets new uids and records
+its origin. An announced plan has been approved and is in force. A registered plan was approved on paper and entered
+afterwards.
 """
 
 from __future__ import annotations
@@ -142,6 +144,7 @@ def _carried_link(link: Link, source: Content, copy: WorkingCopy, copied_uids: C
 
 def _add_carried(copy: WorkingCopy, source: Content, item: Item[Body]) -> None:
     year_offset = copy.frame.first_year - source.frame.first_year
+    # Dismissals of findings are dropped, but the classifications of similar projects are kept.
     body = replace(item.body, answers=tuple(answer for answer in item.body.answers if answer.likeness))
     if year_offset and isinstance(body, Issue):
         body = replace(body, name=without_number(body.name))

@@ -32,8 +32,10 @@ class ResultSource(NamedTuple):
         [Session, Document, dt.date], Sequence[ResultParagraph]
     ]  # the first is a heading that names the period
     open_lessons: Callable[[Session, str], int]
-    funded_one_offs: Callable[[Session, Document, dt.date], set[str]]  # reads the plan before the given one
-    latest_actuals: Callable[[Session, Document], dict[str, LatestValue]]  # reads the given plan itself
+    # the previous plan's funded one-off projects
+    funded_one_offs: Callable[[Session, Document, dt.date], set[str]]
+    # the given plan's latest indicator values
+    latest_actuals: Callable[[Session, Document], dict[str, LatestValue]]
 
 
 RESULT_SOURCE: Final = Hook[ResultSource]("result source")
@@ -68,12 +70,14 @@ def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
     Return the chapter's uid, or None if there are no results.
     """
     source = RESULT_SOURCE.find()
-    lines = source.lines(uow.session, copy.document, day_of(uow.now)) if source else ()
-    if not lines:
+    paragraphs = source.lines(uow.session, copy.document, day_of(uow.now)) if source else ()
+    if not paragraphs:
         return None
-    prefix = uid_of(lines[0][1])[:-6]
+    # Block IDs share a prefix that is derived from the heading, so that a later call can find and replace them.
+    prefix = uid_of(paragraphs[0][1])[:-6]
     blocks = tuple(
-        Block(id=f"{prefix}{index:06x}", kind=kind, runs=(Run(text=text),)) for index, (kind, text) in enumerate(lines)
+        Block(id=f"{prefix}{index:06x}", kind=kind, runs=(Run(text=text),))
+        for index, (kind, text) in enumerate(paragraphs)
     )
     if (chapter := results_chapter(copy.content())) is None:
         title = results_title(copy.frame)

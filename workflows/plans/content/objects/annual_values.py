@@ -1,4 +1,4 @@
-"""The fields that a project has in an annual action plan, in addition to its brief."""
+"""The additional fields that a project has in an annual action plan, which is a ranked budget request."""
 
 from __future__ import annotations
 
@@ -7,8 +7,10 @@ from typing import Annotated, Final
 
 from workflows.plans.content.objects.rule_facts import Facts
 
+# the numbered parts of the budget request
 PARTS: Final = range(1, 3)
 ORDER_KEYS: Final = range(-(2**53), 2**53)
+# the object that holds the plan-level fields
 BASIS_UID: Final = "annual-basis"
 _NO_FACTS: Final = Facts()
 
@@ -31,7 +33,7 @@ class Request:
 
     part: Annotated[int, PARTS] = 2
     flagship: bool = False
-    ministry: str = ""  # if named, the request goes to this ministry and is outside the envelope
+    ministry: str = ""  # if named, this ministry is asked to pay, outside the unit's own budget
     administration: bool = False  # the administration budget, which has no rank
     from_plan: bool = False  # whether the project was picked from the development plan
     order: Annotated[int, ORDER_KEYS] | None = None  # a sort key with gaps; projects without one come last

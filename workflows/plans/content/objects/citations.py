@@ -1,4 +1,8 @@
-"""Keeps an indicator from citing a source for a number that the source did not publish."""
+"""Keeps an indicator from citing a source for a number that the source did not publish.
+
+An indicator can link to a measure, which is a statistic in the data catalogue, and cite one of its values as the
+baseline.
+"""
 
 from __future__ import annotations
 

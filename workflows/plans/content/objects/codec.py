@@ -63,7 +63,7 @@ def plain(value: Any) -> Any:
 
 
 def to_json(value: object) -> bytes:
-    """Return `encoded(plain(value))`, without encoding any table row a second time."""
+    """Return an object as canonical JSON bytes, without encoding any table row a second time."""
     return encoded(_plain(value, lambda row: orjson.Fragment(_row_json(row) or encoded(plain(row)))))
 
 
@@ -73,6 +73,7 @@ def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
     if isinstance(value, tuple | list):
         return [_plain(element, convert_row) for element in value]
     if isinstance(value, Decimal):
+        # Adding 0 turns a negative zero into 0.
         return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
     if convert_row and type(value) is Row:
         return convert_row(value)
@@ -120,6 +121,7 @@ def validated_body(body: B) -> B:
     """
     data = _plain(body, lambda row: row)
     if isinstance(body, Indicator) and isinstance(data.get("values"), list):
+        # Validate first, so that every entry has a year to sort by.
         read(Indicator, data)
         data["values"].sort(key=lambda year_value: year_value["year"])
     cleaned = read(type(body), data)
@@ -134,6 +136,7 @@ def validated_body(body: B) -> B:
 
 
 def _without_result(block: Block) -> Block:
+    """Remove the generated table or chart from a live block, which is one that is defined by a data query."""
     if block.live is None:
         return block
     caption = "" if block.live.automatic_caption else block.caption
@@ -169,7 +172,10 @@ def clean(text: str) -> str:
 
 @cache
 def _omitted_defaults(kind: Any) -> list[tuple[str, object]]:
-    """Return the value of each field that is left out: an empty default, or any default that schema 2 added."""
+    """Return, for each field, the value that is left out of the JSON.
+
+    That is an empty default, or any default of a rich text field, which version 2 of the file format added.
+    """
     is_rich = kind.__module__ == Block.__module__
     return [
         (field.name, field.default if not field.default or (is_rich and field.name != "kind") else MISSING)

@@ -1,4 +1,8 @@
-"""Numbers the development issues of a plan, for every page and document."""
+"""Numbers the development issues (strategic themes) of a plan, for every page and document.
+
+Imported names often begin with a number, as in "Issue 2: Tourism". A plan that was approved on paper is known only from
+its imported project lists, and keeps the numbers in those lists.
+"""
 
 from __future__ import annotations
 

@@ -43,9 +43,13 @@ class Body:
     """The kinds that may be the parent. None means the top level of the plan."""
 
     name: str = ""
+    # to other objects of the plan
     links: tuple[Link, ...] = ()
+    # to goals of higher-level plans
     alignments: tuple[Alignment, ...] = ()
+    # identifiers in other systems
     codes: tuple[Code, ...] = ()
+    # input that could not be parsed, kept as it was typed
     typed: tuple[Typed, ...] = ()
     answers: tuple[Answer, ...] = ()  # the writers' answers to findings
 
@@ -137,6 +141,7 @@ class Indicator(Body):
     owner: Party | None = None
     baseline: Baseline | None = None
     values: tuple[YearValue, ...] = ()
+    # the statistic in the data catalogue that the indicator follows
     measure: MeasureLink | None = None
 
     @property
@@ -179,6 +184,7 @@ class Project(Body):
     first_year: Year | None = None
     last_year: Year | None = None
     places: tuple[Place, ...] = ()
+    # the responsible offices
     parties: tuple[Party, ...] = ()
     stated_total: Satang | None = None  # the total in an imported list, if it differs from the sum of the years
     # the provinces that a cluster's project serves, besides those of its places
@@ -207,6 +213,7 @@ class AnnualBasis(Body):
     source_plan: str = ""  # the development plan's key
     source_edition: int | None = None
     source_sha256: str = ""  # the hash of that edition's content
+    # the budget that the province or cluster can expect
     envelope: Satang | None = None
     envelope_provisional: bool = False
 

@@ -7,7 +7,7 @@ from typing import Final
 from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 
-_CHAPTER: Final = "ความเชื่อมโยง"  # as in book.txt
+_CHAPTER: Final = "ความเชื่อมโยง"  # "Linkage", as in book.txt
 
 
 def linked_items(content: Content) -> list[Item[Body]]:

@@ -29,7 +29,7 @@ class Clash(Generic[T]):
         return f"{side}.{hashlib.sha256(repr((self.key, self.theirs)).encode()).hexdigest()[:16]}"
 
     def is_chosen(self, side: str, chosen: Collection[str]) -> bool:
-        """Return whether the answers choose a side. Without answers, no version needs to be hashed."""
+        """Return whether the user's `chosen` tokens select a side. Without tokens, nothing is hashed."""
         return any(chosen) and self.choice(side) in chosen
 
 

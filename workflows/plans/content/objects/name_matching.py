@@ -79,6 +79,7 @@ class Surroundings:
     @classmethod
     def of(cls, session: Session, unit: str) -> Surroundings:
         """Load a unit's offices from the register."""
+        # Offices from imports that were undone are left out.
         offices_by_province = {code: offices_by_name(session, code, undone=False) for code in provinces_around(unit)}
         return cls(
             unit,

@@ -1,4 +1,8 @@
-"""Reads the rows of a working copy in order, and converts between rows, objects and the canonical file."""
+"""Reads the rows of a working copy in order, and converts between rows, objects and the canonical file.
+
+The working copy is a plan's editable content, with one database row per object. A submitted edition is stored as a
+read-only (sealed) JSON file, which is canonical: equal content gives equal bytes.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ class StoredRow(NamedTuple):
     body: str
     derived_from: str | None
     revision: int
+    # carried over and not yet reviewed
     unseen: bool
 
 

@@ -1,4 +1,7 @@
-"""The facts that a proposer declares about a project, for the decision tables of an action plan."""
+"""The facts that a proposer declares about a project in an annual action plan.
+
+Decision tables use them to determine whether the project is eligible and which evidence it needs.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +25,16 @@ class Facts:
     """The answers about one project. They count as unanswered until `works` is chosen."""
 
     works: Works | None = None
+    # buys goods to give away
     handouts: bool = False
+    # buys equipment for routine work
     routine_equipment: bool = False
+    # builds or repairs an office's own buildings
     own_premises: bool = False
     travel_abroad: bool = False
+    # serves livelihoods, security or another priority
     priority_purpose: bool = False
+    # continues from the previous year
     continues: bool = False
 
 

@@ -1,4 +1,8 @@
-"""Merges two people's changes to a chapter: by block, and in a table by cell."""
+"""Merges two people's changes to a chapter: by block, and in a table by cell.
+
+A block is a paragraph, table or figure. `yours` is the version being saved, `theirs` is the stored version, and `base`
+is the version from which your edit began. A clash is a conflict between the two.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ class MergedText(NamedTuple):
     kept: Blocks  # the blocks to store, with their version of each conflict
     shown: Blocks  # the blocks for the editor, with your version of each conflict
     base: Blocks  # the editor's next base, which keeps the old base at each conflict so that it stays open
-    behind: Blocks  # the next base of an editor that keeps what it sent
+    behind: Blocks  # for an editor that keeps the text that it sent
     clashes: list[Clash[Any]]
 
 

@@ -1,4 +1,8 @@
-"""Represents the content of a plan as an immutable, ordered tree of objects."""
+"""Represents the content of a plan as an immutable, ordered tree of objects.
+
+Objects are chapters, indicators, projects and so on, and an object's parts are its descendants. Content comes either
+from the editable working copy or from a sealed edition, which was submitted and is read-only.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +28,7 @@ class ObjectOrigin:
     plan: str
     edition: int
     uid: str
-    offer: str = ""  # the hash of the offer
+    offer: str = ""  # the hash of the offer, in which a province proposed the project to its cluster
 
     @property
     def unit(self) -> str:
@@ -50,6 +54,7 @@ class Frame:
 
     plan: str
     unit: str
+    # province or cluster
     level: str
     first_year: int
     last_year: int
@@ -73,7 +78,7 @@ class Content:
     """All objects of a plan, parents before their parts. The content is immutable, so it caches derived results."""
 
     def __init__(self, frame: Frame, items: Iterable[Item[Body]], *, after: Content | None = None) -> None:
-        """Build the tree. `after` is an earlier state of the same plan, whose per-project results are reused."""
+        """Build the tree. `previous` is an earlier state of the plan, whose per-project results are reused."""
         self.frame = frame
         self._items = {item.uid: item for item in items}
         self.items: Mapping[str, Item[Body]] = self._items
@@ -125,7 +130,7 @@ class Content:
 
     @cached_property
     def with_typed(self) -> Sequence[Item[Body]]:
-        """The objects that keep a text as it was typed."""
+        """The objects that keep some input as text, because it could not be parsed."""
         return [item for item in self.items.values() if item.body.typed]
 
     @cached_property
@@ -208,6 +213,7 @@ class Content:
         for uid in changed:
             sides = [content for content in (old, self) if uid in content.items]
             projects = [project.uid for content in sides for project in _projects_at(content, uid)]
+            # An object outside the projects was added, removed or moved, which can affect every result.
             if not projects and (len(sides) == 1 or old_items[uid].parent != self.items[uid].parent):
                 return {}
             affected_uids.update(projects)

@@ -1,4 +1,8 @@
-"""Lists the typed names in a plan that match nothing yet, and applies a match to the objects that use them."""
+"""Lists the typed names in a plan that match nothing yet, and applies a match to the objects that use them.
+
+A project can name an issue, office, place or indicator as free text, for example in an imported list. An indicator's
+figure is the target at the end of such a text, as in "at least 250 farmers".
+"""
 
 from __future__ import annotations
 

@@ -66,8 +66,11 @@ class Stage(StrEnum):
     """The stage of the budget process that an amount belongs to."""
 
     ASKED = "asked"
+    # recommended in the national screening
     SUPPORTED = "supported"
+    # in the budget bill
     BILL = "bill"
+    # in the enacted budget
     ACT = "act"
     ALLOTTED = "allotted"
     SPENT = "spent"
@@ -208,12 +211,15 @@ class Typed:
 class Answer:
     """A user's answer to a finding, which says why it is dismissed or how two similar projects are related."""
 
+    # the kind of finding, which is a problem that an automatic check found
     code: str
     field: str = ""
     # the other project, the difference or the text; a different value makes it a different finding
     about: str = ""
     likeness: Likeness | None = None
     reason: str = ""
+    # the user's ID
     by: str
+    # the position in which the user was working
     capacity: str = ""
     on: dt.date

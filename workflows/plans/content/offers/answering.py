@@ -1,6 +1,10 @@
 """Lets a cluster take, merge or decline an offer.
 
-A project that the cluster copies from a sealed edition is recorded as a taken offer.
+An offer is a project that a province proposes for its cluster's plan. Taking it creates a project, and merging it adds
+its parts, such as activities, to the project whose uid is `into`. A late offer belongs to an addendum, which the
+cluster must accept first.
+
+A project that the cluster copies from a province's submitted (sealed) edition is recorded as a taken offer.
 """
 
 from __future__ import annotations
@@ -63,7 +67,7 @@ class OfferReply:
 
     outcome: str  # one of `ANSWERS`
     reason: str
-    turn: int = 0  # the offer's `turn` when it was shown, which detects concurrent changes
+    turn: int = 0  # the offer's change counter when it was shown, which detects concurrent changes
     into: str = ""  # the uid of the project into which the offer is merged
     with_parts: bool = True  # whether the offer's activities and their money are merged too
 
@@ -113,6 +117,7 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
         accepted_row = next((offer.row for offer in reversed(project_offers) if offer.state in IN_THE_PLAN), None)
         with_parts = reply.with_parts or reply.outcome == OfferState.TAKEN
         is_repeat = False
+        # The project that received the offer earlier, if the new answer no longer puts the offer's parts there.
         former_project = (
             accepted_row.into if accepted_row is not None and (accepted_row.into != into or not with_parts) else ""
         )
@@ -139,13 +144,20 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
                 plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256
             )
             into = _add_offer_to_plan(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
-        is_bare = (
+        merged_without_parts = (
             into is not None
             and reply.outcome == OfferState.MERGED
             and not parts_from(copy.part(into), into, row, project_offers)
         )
         _record_answer(
-            uow, copy, row, OfferState(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=is_repeat
+            uow,
+            copy,
+            row,
+            OfferState(reply.outcome),
+            reason=reason,
+            into=into,
+            is_bare=merged_without_parts,
+            repeats=is_repeat,
         )
         has_remnants = former_project and any(
             remnants_of_offer(copy.part(former_project), former_project, row, related_offers)
@@ -245,7 +257,7 @@ def _record_answer(
     is_bare: bool = False,
     repeats: bool = False,
 ) -> None:
-    """Store the answer and notify the province. `is_bare` marks a merge that added no parts."""
+    """Store the answer and notify the province."""
     project = copy.find(into) if into is not None else None
     row.state = outcome
     row.reason = reason
@@ -257,10 +269,10 @@ def _record_answer(
         row.answered_by = uow.actor.id
     uow.session.flush()
     copy.offer_removals.forget()
-    if (readers := find_source_plan(uow.session, copy.document, row)) is None:
+    if (province_plan := find_source_plan(uow.session, copy.document, row)) is None:
         return
-    into_from = source_province(project, copy.document) if project and outcome is OfferState.MERGED else ""
-    notify_of_offers(uow.session, readers, [row], now=uow.now, is_bare=is_bare, into_from=into_from)
+    target_province = source_province(project, copy.document) if project and outcome is OfferState.MERGED else ""
+    notify_of_offers(uow.session, province_plan, [row], now=uow.now, is_bare=is_bare, into_from=target_province)
 
 
 def _source_content(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) -> Content:
@@ -278,6 +290,7 @@ def _readable_edition(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) 
         is_named = (content.frame.plan, file.edition) == (origin.plan, origin.edition)
         return content if is_named and cluster.level == PlanLevel.CLUSTER and not cluster.is_action_plan else None
     is_member = find_cluster(uow.session, province) is cluster
+    # `tuple` serves as a callback that returns nothing, so that open tasks give no additional access.
     if (
         is_member
         and origin.edition in find_readable_editions(uow.session, province, Reader.PARTNER, tuple).editions.values()

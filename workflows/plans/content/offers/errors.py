@@ -1,4 +1,8 @@
-"""Errors for rejected commands on offers."""
+"""Errors for rejected commands on offers, which are projects that a province proposes to its cluster.
+
+An offer must state how the provinces benefit together. A late offer belongs to an addendum, which the cluster must
+accept first.
+"""
 
 from __future__ import annotations
 

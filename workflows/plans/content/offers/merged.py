@@ -1,4 +1,8 @@
-"""Tracks what a merged offer added to a cluster's project, and removes it when the answer changes."""
+"""Tracks what a merged offer added to a cluster's project, and removes it when the answer changes.
+
+An offer is a project that a province proposes for its cluster's plan. Merging it adds its parts, such as activities, to
+the cluster's project whose uid is `into`. Each part records the offer's hash in `derived_from`.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +59,8 @@ def remnants_of_offer(
 def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | None = None) -> set[str]:
     """Return the uids of stray parts, which remain in a cluster's plan although their offer's answer excludes them.
 
-    A project whose offer was answered after `sealed_at` is ignored, because the answer does not apply to that edition.
+    `sealed_at` is when the edition was submitted. A project whose offer was answered later is ignored, because the
+    answer does not apply to that edition.
     """
     items = content.items.values() if content.frame.level == PlanLevel.CLUSTER else ()
     if not any(item.derived_from and item.derived_from.offer for item in items):
@@ -84,17 +89,17 @@ def _find_strays(
     session: Session, content: Content, offers_by_project: Sequence[Sequence[Offered]]
 ) -> Iterator[dict[str, list[Item[Body]]]]:
     """Yield the stray parts for each offered project, by the uid of the cluster's project that has them."""
-    holders: dict[str, list[str]] = {}
+    projects_by_offer_hash: dict[str, list[str]] = {}
     for uid, hashes in content.of_projects(_offer_hashes_within).items():
         for sha256 in hashes:
-            holders.setdefault(sha256, []).append(uid)
+            projects_by_offer_hash.setdefault(sha256, []).append(uid)
     change_times = _load_change_times(
         session, content, [offer for project_offers in offers_by_project for offer in project_offers]
     )
     for project_offers in offers_by_project:
         answered = [offer.row for offer in project_offers if offer.row.state in ANSWERS]
         row = next((offer for offer in reversed(answered) if offer.state in IN_THE_PLAN), None)
-        uids = (uid for offer in project_offers if answered for uid in holders.get(offer.row.sha256, ()))
+        uids = (uid for offer in project_offers if answered for uid in projects_by_offer_hash.get(offer.row.sha256, ()))
         strays = {uid: parts_from(content, uid, answered[0], project_offers) for uid in uids}
         if row is not None and row.into in strays:
             parts = strays[row.into] if row.state == OfferState.MERGED else []

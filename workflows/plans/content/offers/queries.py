@@ -1,4 +1,9 @@
-"""Reads offers, their states and their sealed projects."""
+"""Reads offers, which are projects that a province proposes for its cluster's plan.
+
+Each offer has a read-only (sealed) copy of its project, and `into` is the uid of the cluster's project that received
+it. An offer after the cut-off date belongs to an addendum, which the cluster accepts or defers. An external cluster
+uses another installation.
+"""
 
 from __future__ import annotations
 

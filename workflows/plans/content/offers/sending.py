@@ -1,6 +1,7 @@
-"""Lets a province offer projects from its working copy, each sealed in its own file.
+"""Lets a province offer projects from its draft plan for inclusion in its cluster's plan.
 
-After the cluster's cut-off date, offers are sent as an addendum.
+Each offered project is sealed, which means stored as a read-only file. After the cluster's cut-off date, offers are
+sent as an addendum. If the cluster uses another installation, the province's own plan holds the offers.
 """
 
 from __future__ import annotations
@@ -65,7 +66,7 @@ def offer_projects(
         PlanNotFound: The plan has no such project, or no cluster.
         NothingOffered: No project is named.
         OfferNameless: A project has no name.
-        GainUntold: The note is empty.
+        GainUntold: The note, which explains how the provinces benefit together, is empty.
         TooManyOffers: The province would exceed `MAX_OFFERS`.
     """
     session = uow.session
@@ -122,6 +123,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     if row.state != OfferState.OPEN:
         raise OfferChanged(state=row.state)
     row.state = OfferState.WITHDRAWN
+    # The counter makes an answer from an outdated page fail.
     row.turn += 1
     if cluster is province:
         return
@@ -136,7 +138,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
 def sealed_offer(
     uow: UnitOfWork, cluster: Document, source: Content, uid: str, *, before: Offered | None, edition: int
 ) -> Offer:
-    """Seal a province's project and return a new open offer. The offer `before` is replaced if it is still open."""
+    """Seal a province's project and return a new open offer, which replaces an open `previous_offer`."""
     sha256 = store_sealed(uow.session, _offer_file(source, uid))
     index_once(uow.session, sha256)
     if before is not None and before.row.state == OfferState.OPEN:

@@ -34,14 +34,14 @@ class AssignedPart:
 
     uid: str
     position: str
-    run: str  # the id of the process instance
+    run: str
     task: Task | None  # None once the office has submitted the part
 
 
 def assigned_parts(
     read: UnitOfWork, document: Document, *, to: Collection[str] | None = None
 ) -> dict[str, AssignedPart]:
-    """Return the assigned parts by uid, optionally only those assigned to the positions in `to`."""
+    """Return the assigned parts by uid, optionally only those assigned to the given positions."""
     query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MAX_ASSIGNED)
     position_condition = ContentAssignment.position != NO_POSITION if to is None else ContentAssignment.position.in_(to)
     rows = read.session.scalars(query.where(position_condition)).all()
@@ -49,13 +49,18 @@ def assigned_parts(
     return parts | _asked_for_proposals(read, document, to) if document.is_action_plan else parts
 
 
-def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[str] | None) -> dict[str, AssignedPart]:
-    """Return an entry without an object for each position that was asked. An open task replaces an ended one."""
+def _asked_for_proposals(
+    read: UnitOfWork, document: Document, positions: Collection[str] | None
+) -> dict[str, AssignedPart]:
+    """Return a placeholder part for each position that was asked to propose projects for an action plan.
+
+    The part has the position's open task, if there is one.
+    """
     steps = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
     tasks_by_position: dict[str, Task | None] = {
         position: None for groups in read.session.scalars(steps) for position in groups.split(",")
     }
-    task_filter = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=to)
+    task_filter = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=positions)
     tasks_by_position |= {
         position: task for task in read.tasks.find(task_filter, limit=_MAX_ASKED) for position in task.candidate_groups
     }
@@ -63,7 +68,7 @@ def _asked_for_proposals(read: UnitOfWork, document: Document, to: Collection[st
         AssignedPart(f"{PROPOSE}:{position}", position, task.instance_id if task else "", task)
         for position, task in tasks_by_position.items()
     )
-    return {part.uid: part for part in parts if part.position and (to is None or part.position in to)}
+    return {part.uid: part for part in parts if part.position and (positions is None or part.position in positions)}
 
 
 def withdraw_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:

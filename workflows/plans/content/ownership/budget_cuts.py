@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from workflows.plans.content.objects.kinds import Project
 
 _MAX_NAME_LENGTH: Final = 120
+# The kinds of object that are not needed to decide which office owns a project.
 _NOT_SERVED: Final = frozenset({Kind.SECTION, Kind.NEED, Kind.PROJECT, Kind.ACTIVITY})
 
 
@@ -47,7 +48,7 @@ class BudgetCuts:
         self._removed_projects: dict[str, ContentObject] = {}
 
     def note(self, row: ContentObject, field: str, old: Any, new: Any) -> None:
-        """Record how one entry of the change log affects a project's money."""
+        """Record how a change log entry affects a project's money. An empty `field` means the whole object."""
         if row.kind == Kind.ACTIVITY and field == "money":
             self._reductions[row.parent] += asked_by_year(old).total() - asked_by_year(new).total()
         elif row.kind == Kind.ACTIVITY and not field and None in (old, new):
@@ -93,6 +94,7 @@ class BudgetCuts:
 
 def _other_offices(uow: UnitOfWork, document_id: int) -> dict[str, dict[str, AssignedPart]]:
     """Return by position the parts of the offices for which the actor does not write."""
+    # A capacity is the actor's position: "role@unit", optionally followed by a "#" suffix.
     actor_unit = uow.actor.capacity.partition("#")[0].partition("@")[2]
     query = (
         select(ContentAssignment).filter_by(document_id=document_id).where(ContentAssignment.position != NO_POSITION)

@@ -1,4 +1,7 @@
-"""Defines the action of the process `plan-part`, and the rules that its diagram must follow."""
+"""Defines the rules that any diagram of the process `plan-part` must follow.
+
+In that process, an office writes and submits a part of a plan. Each rule has a reason in English and Thai.
+"""
 
 from __future__ import annotations
 

@@ -42,18 +42,22 @@ class OfficeShare:
 
     @classmethod
     def of(
-        cls, session: Session, plan: Content, assigned: Mapping[str, AssignedPart], handed_in: Collection[str] = ()
+        cls,
+        session: Session,
+        plan: Content,
+        assigned: Mapping[str, AssignedPart],
+        submitted_parts: Collection[str] = (),
     ) -> OfficeShare:
         """Return the share for one or more assigned parts. `plan` need not include chapters and activities."""
         unit = get_unit(session, split_group(min(part.position for part in assigned.values()))[1])
         within = _with_descendants(plan, assigned)
         roots = (plan.items[uid] for uid in assigned if uid in plan.items and plan.items[uid].parent not in within)
-        homes = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOME_KINDS]
+        default_parents = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOME_KINDS]
         office = Party(name=unit.name_th, unit=unit.code)
-        share = cls(office, frozenset(assigned), within, home=homes[0] if len(homes) == 1 else None)
-        if handed_in:
-            submitted_share = replace(share, within=_with_descendants(plan, handed_in))
-            share = replace(share, submitted_uids=submitted_share.projects_in(plan) | {*handed_in})
+        share = cls(office, frozenset(assigned), within, home=default_parents[0] if len(default_parents) == 1 else None)
+        if submitted_parts:
+            submitted_share = replace(share, within=_with_descendants(plan, submitted_parts))
+            share = replace(share, submitted_uids=submitted_share.projects_in(plan) | {*submitted_parts})
         return replace(share, projects=share.projects_in(plan))
 
     def projects_in(self, plan: Content) -> frozenset[str]:
@@ -99,10 +103,10 @@ class OfficeShare:
         visible: dict[str | None, Item[Body]] = {}
         for item in plan.items.values():
             parent = plan.above(item)
-            is_offered = item.body.kind in _LINK_TARGET_KINDS and not (
+            is_link_target = item.body.kind in _LINK_TARGET_KINDS and not (
                 parent and isinstance(parent.body, Project | Activity)
             )
-            if is_offered or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
+            if is_link_target or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
                 visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
         return Content(plan.frame, visible.values())
 

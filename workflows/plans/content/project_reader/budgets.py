@@ -1,4 +1,7 @@
-"""The money of a project, and how to read it from a cell that holds one amount or several."""
+"""The money of a project, and how to read it from a spreadsheet cell that holds one amount or several.
+
+`scale` is the column's unit in baht, such as 1,000,000 for millions.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +15,7 @@ from workflows.imports.readers.sheets import Value
 from workflows.imports.readers.values.amounts import CLOSING_MARK, GROUPED_BY_POINT, read_money
 from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
+# Matches "per year" (`each`), years, an amount, the word "total", or filler words and punctuation.
 _TOKEN: Final = re.compile(
     rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{YEAR_PREFIX} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
     rf"(?: ?(?:[-–]|ถึง) ?(?:{YEAR_PREFIX} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
@@ -79,7 +83,7 @@ def read_single_amount(value: Value, scale: int) -> int | None:
 def read_several_amounts(text: str, scale: int) -> RowMoney | None:
     """Return the amounts in a text that lists several, or None if any part is unclear.
 
-    An example is `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`.
+    An example, in Thai, is "total 5 million baht (2571: 1 million baht, 2572-2575: 1 million baht a year)".
     """
     text = canonical(text)
     if len(text) > _MAX_TEXT_LENGTH or _TOKEN.sub("", text) or _NEGATIVE.fullmatch(text):

@@ -15,6 +15,7 @@ _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\
 _MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
 _OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
+# Words such as "district" and "committee", which begin a title that does not name the responsible office.
 _NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
 _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
 

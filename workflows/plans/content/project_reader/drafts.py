@@ -1,4 +1,8 @@
-"""Combines the spreadsheet rows of one project into a `ProjectLine`."""
+"""Combines the spreadsheet rows of one project into a `ProjectLine`.
+
+A project's first row (`head`) can be followed by rows that continue its texts and by rows for its activities (`parts`).
+An entry is one classified row, and a finding is a problem that is reported to the user.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,9 @@ class ProjectDraft:
     """A project while its rows are being collected."""
 
     entries: list[ClassifiedRow]
+    # the names of the group headings above the project, by level
     groups: Mapping[str, str]
+    # the year, office and district that titles give
     context: Mapping[str, TitleValue]
     texts: dict[str, str] = field(default_factory=dict)
     money: RowMoney = field(default_factory=RowMoney)
@@ -135,6 +141,7 @@ def _without_breakdowns(parts: Sequence[ClassifiedRow]) -> list[RowMoney]:
 
 def _depth(part: ClassifiedRow) -> tuple[bool, bool, int]:
     """Return a key that is greater for a more deeply nested activity."""
+    # A bullet or "budget", the words "sub-activity", and each dot in the number all indicate nesting.
     return part.name.startswith(("-", "•", "งบ")), "กิจกรรมย่อย" in part.name, (part.number or "").count(".")
 
 

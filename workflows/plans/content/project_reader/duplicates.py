@@ -31,6 +31,7 @@ _INSTITUTIONS: Final = {
     "district": re.compile(r".*?อำเภอ(.+)"),
 }
 """Bodies that work only on their own premises or in their own area. The group is the proper name."""
+# The few letters after a word such as "village", "school" or "road".
 _IN_PROPER_NAME: Final = re.compile(r"(?:(?<!หมู่)บ้าน|โรงเรียน|(?<!ห)วัด|สาย|ซอย|ห้วย|คลอง).{0,6}$")
 _MoneyAt = Callable[[int], Mapping[int, int | None]]
 
@@ -39,7 +40,9 @@ class ProjectIdentity(NamedTuple):
     """The normalised attributes that distinguish a project from others."""
 
     where: tuple[Hashable, ...]  # area, villages, then the numbers in its works
+    # what is to be done: the project's name without villages and areas
     works: str
+    # the place, normally without village numbers and area names
     site: str
     institution: tuple[str, str] | None = None  # the kind and name of a school, village or the like that is in charge
 

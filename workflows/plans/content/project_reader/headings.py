@@ -1,4 +1,8 @@
-"""Recognises the column headings and the group headings in lists of projects."""
+"""Recognises the column headings and the group headings in spreadsheets of projects.
+
+The constants name the fields that a column can hold. Each pattern lists the Thai and English wordings of one field's
+heading, without spaces and punctuation.
+"""
 
 from __future__ import annotations
 
@@ -19,20 +23,25 @@ from workflows.imports.readers.figures import (
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 NAME = "name"
+# a group of related projects
 SET = "set"
 PROGRAMME = "programme"
+# a strategic theme of the plan
 ISSUE = "issue"
 INDICATOR = "indicator"
+# the responsible office
 UNIT = "unit"
+# the source of funding
 SOURCE = "source"
 VILLAGE = "village"
 MONEY = "money"
 TOTAL = "total"
 ACTIVITY = "activity"
 GUIDELINE = "guideline"
+# coordinates
 POINT = "point"
 BRIEF: Final = ("reason", "objectives", "output", "outcome", "target_group")
-"""The texts of the form จ.1-1."""
+"""The descriptive texts of a project brief, which is the official form จ.1-1."""
 GROUPS: Final = (ISSUE, PROGRAMME, SET)
 """The levels by which projects are grouped, from the largest to the smallest."""
 PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
@@ -41,6 +50,7 @@ LABELS: Final = (*TEXTS, ACTIVITY)
 
 _CURRENCY_UNIT: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
 _MONEY: Final = r"(?:งบประมาณ|งบฯ?|งปม|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|คำขอ|ยอดเงิน|ประมาณการ|budget|amount|cost)"
+# Words that qualify an amount, such as "requested", "approved" or "investment".
 _STAGE: Final = (
     r"(?:ที่|ตาม|จะ|เสนอ|ขอ|ได้|รับ|การ|สนับสนุน|จัดสรร|อนุมัติ|ตั้ง|ไว้|ใช้|ใน|แผน|พัฒนา|ท้องถิ่น|พรบ|(?:ข้อ|เทศ)บัญญัติ|จัดซื้อ|จัดจ้าง"
     r"|จัดหา|หรือ|โดยประมาณ|ราคา|รายจ่าย|รายปี|จำแนก|โครงการ|ดำเนินการ|และ|ผ่านมา|มา"

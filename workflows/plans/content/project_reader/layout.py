@@ -1,4 +1,8 @@
-"""Identifies the columns of a table of projects, and reads the texts and the money of one row."""
+"""Identifies the columns of a table of projects, and reads the texts and the money of one row.
+
+`proposals` records each guess about the table and returns the user's choice instead, if there is one. A column's
+`levels` are its stacked headings. In a tick column, a check mark selects the heading as the row's value.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,7 @@ _TICKED: Final = (heads.SOURCE, heads.ISSUE, heads.PROGRAMME, heads.UNIT)
 
 
 class Layout:
-    """The meaning of the columns, from their headings and their cells."""
+    """The meaning of the columns, from their headings and their cells. The index -1 means no column."""
 
     def __init__(self, proposals: Proposals, rows: RowReader) -> None:
         self.proposals = proposals
@@ -38,7 +42,7 @@ class Layout:
         self.money = select_money_columns(proposals)
         self.money_columns = [column for columns in self.money.amounts.values() for column in columns]
         self.year_at = {column.at: year for year, columns in self.money.amounts.items() for column in columns}
-        """The year of each money column."""
+        """The year of each money column by its index, or None for a total or an amount without a year."""
         self._ticks = self._tick_columns()
         marks = {column.at for columns in self._ticks.values() for column in columns}
         figures = {*self.year_at, *self.money.ticks, *marks}

@@ -1,4 +1,8 @@
-"""Recognises a list whose activities are listed above their project, and puts each project first."""
+"""Recognises a spreadsheet whose activities are listed above their project, and puts each project first.
+
+An entry is one classified row. Its rank follows from its first word, such as "project" or "activity", and a smaller
+rank is higher in the hierarchy.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +41,7 @@ class _ActivityGroup:
 
 def with_projects_first(entries: Sequence[ClassifiedRow], proposals: Proposals) -> Sequence[ClassifiedRow]:
     """Return the rows with each project before its activities, if more activities add up downwards than upwards."""
+    # Skip tables in which no name contains the word "activity".
     if not any("กิจกรรม" in entry.cells.texts.get(entry.layout.name, "") for entry in entries):
         return entries
     groups = list(_activity_groups(entries))

@@ -1,4 +1,8 @@
-"""Selects the columns that hold a project's planned money. A list often has other figures next to them."""
+"""Selects the columns that hold a project's planned money. A list often has other figures next to them.
+
+`proposals` records each guess about the table and returns the user's choice instead, if there is one. A column
+`is_chosen` if the user has set its meaning, and its `levels` are its stacked headings.
+"""
 
 from __future__ import annotations
 
@@ -17,11 +21,14 @@ from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
+# The options for a year that has several money columns.
 FIRST = "first"
 LAST = "last"
 SUM = "sum"
 
+# Headings of targets, quantities, percentages, durations and codes.
 _NO_MONEY: Final = re.compile(r"เป้าหมาย|ผลผลิต|ตัวชี้วัด|ปริมาณ|หน่วยนับ|จำนวน(?!เงิน)|ร้อยละ|%|ระยะเวลา|รหัส|target")
+# Headings of money that is not a budget, such as payments, balances and unit prices.
 _NO_BUDGET: Final = re.compile(
     r"(?<!แผนการ)(?<!แผน)เบิก|จ่ายจริง|ใช้จริง|ใช้ไป|ผลการ|เหลือ|สัญญา|ก่อหนี้|ราคากลาง|ต่อหน่วย|ปรับลด|โอนลด|โอนเพิ่ม|paid|spent|balance"
 )

@@ -1,4 +1,8 @@
-"""Tracks the headings and totals of a sheet, to find the groups of each project and the rows of each total."""
+"""Tracks the headings and totals of a sheet, to find the groups of each project and the rows of each total.
+
+A total rarely says which projects it covers. The outline therefore records every point at which a group, page or
+numbering begins, and gives each total all the candidate ranges (spans) of projects. An entry is one classified row.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ from workflows.plans.content.project_reader.stated_totals import statement_in
 from workflows.plans.content.project_reader.totals import Span, Total
 
 _ALL: Final = "all"
+# The levels of grouping, from the outermost to the innermost.
 _LEVELS: Final = (_ALL, OF_DISTRICT, heads.UNIT, heads.ISSUE, "other", heads.PROGRAMME, heads.SET)
 _COUNTS: Final = re.compile(r"(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|[ (])*(?:โครงการ|รายการ|จำนวน)(?:รวม|ทั้งสิ้น|ทั้งหมด|โครงการ|[ ()])*")
 _COUNTED: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
@@ -151,7 +156,7 @@ class ProjectSheetOutline:
             self._totals.append(total)
 
     def project(self, entry: ClassifiedRow, written_once: Sequence[str]) -> ProjectDraft:
-        """Begin a project. A group in `written_once` also applies to the projects below it."""
+        """Begin a project. `written_once` lists the group columns whose value also applies to the rows below."""
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
         draft = ProjectDraft([entry], self._groups | entry.subtotal_groups, self._context)
         previous = self._drafts[-1] if self._drafts else None
@@ -200,6 +205,7 @@ class ProjectSheetOutline:
         if is_note:
             return total
         total.year_columns = {year_at[column]: column for column in numbers}
+        # Numbers in money columns may count projects. A number above this generous limit must be money.
         max_count = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
         is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(
             _COUNTED.search(cells.texts[column]) for column in numbers

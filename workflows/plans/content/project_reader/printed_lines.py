@@ -1,7 +1,8 @@
 """Finds page numbers and wrapped lines in a table that has one row for each printed line.
 
 A wrapped line can begin with any word, including that of a total, a heading or a note. Its position identifies it: it
-has no number or amount, and each of its texts is directly below a text of the same project.
+has no number or amount, and each of its texts is directly below a text of the same project. An entry is one classified
+row of the table.
 """
 
 from __future__ import annotations
@@ -28,7 +29,9 @@ from workflows.plans.content.project_reader.row_kinds import (
 )
 
 _PAGE: Final = re.compile(r"(?:[-–~] ?|หน้า(?:ที่)?[ |]*)?(\d{1,3})(?: ?[-–~]| ?(?:/|จาก) ?\d+)?")
+# A note on the source of funding in a money column.
 _FUNDING: Final = re.compile(r"(?:\(|งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน)\D*|\D*\)")
+# The start of a unit, source, remark, signature, form number or total.
 _LABEL: Final = re.compile(
     r"\(?(?:หน่วย|ที่มา|หน่วยงาน) ?:|หมายเหตุ(?:[ :]|$)|\*|\.{3}|\(?(?:ลงชื่อ|นาย|นาง)|\(?แบบ ?[ก-ฮ]{1,2}\. ?\d"
     r"|(?:รวม|จำนวน)\D*\d+ ?โครงการ|รวม(?:ทั้งสิ้น|เป็นเงิน|งบ).*บาท|ข้อมูล ?ณ"
@@ -37,6 +40,7 @@ _ORDINAL: Final = re.compile(r"\d+[.)]|[ก-จ]\.|\D{,30}(?:ที่ ?\d|:)")
 _MIN_ROWS_PER_PAGE: Final = 10
 _MIN_WRAPPED_LINES: Final = 4
 
+# The first and last column of each merged cell, by row number.
 Merges = Mapping[int, Sequence[tuple[int, int]]]
 
 
@@ -47,6 +51,7 @@ def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None
     names = (entry.cells.texts.get(entry.layout.name, "") for entry in entries if entry.cells.at.row in wrapped_rows)
     if sum(not ACTIVITY.match(name) for name in names) < max(_MIN_WRAPPED_LINES, len(entries) // 10):
         wrapped_rows = set()
+    # Rows below a line that was mistaken for a note may have become notes too, and are turned back into data.
     follows_false_note = False
     for entry in entries:
         cells = entry.cells

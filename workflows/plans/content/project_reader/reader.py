@@ -1,6 +1,9 @@
 """Finds and reads the tables of a project list: what is to be done, where and by whom, and the money for each year.
 
 The reader also finds the sheets that would count money twice: copies, summaries and other versions of a list.
+
+A line is one finished project, and a draft is a project whose rows are still being collected. The interpreter records
+the reader's guesses and questions, and applies the user's choices.
 """
 
 from __future__ import annotations
@@ -183,6 +186,7 @@ def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: Areas) -> Read
 
     lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
     if _are_numbered_across_sheets(drafts):
+        # No row is missing, so the checks of each sheet's running numbers are made to agree.
         interpreter.checks = [
             replace(check, stated=check.read) if check.kind is CheckKind.RUNNING_NUMBERS else check
             for check in interpreter.checks

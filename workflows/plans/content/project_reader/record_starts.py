@@ -1,4 +1,8 @@
-"""Decides which data rows begin a project, and which continue the project above them."""
+"""Decides which data rows of a spreadsheet begin a project, and which continue the project above them.
+
+An entry is one classified row, and `head` is a project's first row. In names, โครงการ means "project" and กิจกรรม means
+"activity". `proposals` records the guessed rule, which the user can override.
+"""
 
 from __future__ import annotations
 
@@ -13,9 +17,11 @@ from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
+# The possible rules: a project begins in every named row, at each running number, or also at each amount.
 ROW = "row"
 NUMBER = "number"
 AMOUNT = "amount"
+# the Thai mark for a text that continues an earlier one
 CONTINUED: Final = "(ต่อ)"
 _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
 _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOURCE})

@@ -13,6 +13,7 @@ class ProjectLine:
     """One project from a list. Its texts are as typed, joined into one line."""
 
     at: RowLocation
+    # the group of related projects to which it belongs
     set: str | None
     name: str
     """Empty if the list gives no name, which a finding reports."""
@@ -22,11 +23,13 @@ class ProjectLine:
     unit: str | None
     """The office that carries out the project."""
     place: str | None
+    # the code of the province, district or subdistrict
     area: str | None
     money: Mapping[int, int | None]
     """Satang by fiscal year of the common era; None where nothing is written."""
     total: int | None
     """The total as the list states it."""
+    # the source of funding
     source: str | None
     more: Mapping[str, str] = field(default_factory=dict)
     """The guideline, the coordinates and the texts of the brief, where the list has them."""

@@ -1,4 +1,8 @@
-"""Classifies the rows of a table of projects as data, group headings, titles, totals or notes."""
+"""Classifies the rows of a table of projects as data, group headings, titles, totals or notes.
+
+An entry is one such row. The rules use its Thai wording, running number, merged cells and neighbours: โครงการ means
+"project", กิจกรรม "activity", รวม "total" and (ต่อ) "continued".
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ _TOTAL_SCOPE: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เ�
 _TOTAL_LABEL: Final = re.compile(
     r"(?:งบประมาณ|วงเงิน|จำนวนเงิน|เป็นเงิน|ยอดเงิน) ?(?:รวม|ทั้งสิ้น|ทั้งหมด)|จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร"
 )
+# Labels of calculated figures: a percentage, balance, average or ceiling.
 _DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:งบประมาณ|เงิน|ยอด)?คงเหลือ|(?:ค่า)?เฉลี่ย|กรอบวงเงิน")
 _TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
 _YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจำ)?ปี|พ\.ศ")
@@ -45,8 +50,10 @@ class ClassifiedRow:
     cells: RowCells
     layout: Layout
     money: RowMoney = field(default_factory=RowMoney)
+    # the unit of the row's amounts, in baht
     scale: int = 1
     role: RowRole = RowRole.DATA
+    # the running number, such as "2.1"
     number: str | None = None
     group: tuple[str, str] | None = None
     """The level and name of the group that a heading begins. A heading without one is a title."""
@@ -116,6 +123,7 @@ class RowClassifier:
         self._rows = rows
         self._merged_spans = merged_spans
         self._findings = findings
+        # An umbrella is a row such as 2 that groups the projects 2.1, 2.2 and so on.
         self._is_numbered = self._has_umbrellas = False
         self._first_child: dict[RowLocation, str] = {}  # the name of row 2.1, by the place of row 2
         self._next: ClassifiedRow | None = None  # the row below the current one, on the same page
@@ -267,6 +275,7 @@ class RowClassifier:
         return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
 
     def _role_of_lone_text(self, entry: ClassifiedRow, column: int, text: str) -> RowRole:
+        """Classify a row with a single text, which may be a title, a group heading, a note or part of a project."""
         cells = entry.cells
         layout = self._layout
         is_wide = self._is_wide(cells, column)

@@ -1,6 +1,9 @@
 """Reads the tables of projects in a file, sheet by sheet.
 
+An entry is one classified row, a draft is a project whose rows are being collected, and a line is a finished project.
+
 The reader asks the user about rows, columns and cells whose money or name would otherwise be lost or wrong.
+`proposals.ask` records such a question and returns the user's answer, or the proposed value if there is none yet.
 """
 
 from __future__ import annotations
@@ -44,6 +47,7 @@ from workflows.plans.content.project_reader.subtotals import mark_subtotals
 from workflows.plans.content.project_reader.suggested_choices import Proposals, section_subjects
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
 
+# a leading zero marks a code rather than an amount
 _CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
@@ -268,6 +272,7 @@ class ProjectSheetReader:
             elif entry.role is RowRole.TOTAL:
                 is_closed = True
             elif entry.role is RowRole.DATA and not entry.money.has_amount:
+                # A signer's name is printed in brackets, beginning with Mr or Mrs.
                 is_closed = is_closed or (len(cells.texts) == 1 and first.startswith(("(นาย", "(นาง")))
                 if is_closed and not layout.proposals.chosen_role(cells.at.row):
                     entry.role = RowRole.NOTE

@@ -1,4 +1,8 @@
-"""Completes the projects of a table with their year, office and area, and finds those of other provinces."""
+"""Completes the projects of a table with their year, office and area, and finds those of other provinces.
+
+A draft's `context` holds the values that titles and the sheet's name state. `proposals.decide` records a guess, and
+`proposals.ask` also makes it a question. Both return the user's choice instead, if there is one.
+"""
 
 from __future__ import annotations
 
@@ -18,8 +22,10 @@ from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.layout import Layout
 
+# Keys of a draft's context.
 AREA = "area"
 SHEET_YEAR = "sheet year"
+# The options for one amount that covers several years.
 UNDIVIDED = "undivided"
 EVENLY = "evenly"
 REPEATED = "repeated"
@@ -32,7 +38,10 @@ def title_year(draft: ProjectDraft) -> str | None:
 
 
 def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
-    """Give each amount without a year the year of its ticks, its title or the user's answer."""
+    """Give each amount without a year the year that is ticked in its row, named in a title or chosen.
+
+    `sections` maps each title's year to the key under which the choice for that part of the sheet is stored.
+    """
     undated = [draft for draft in drafts if not draft.money.sum_of_years and draft.money.unreadable.keys() <= {"total"}]
     has_years = any(draft.money.sum_of_years or draft.years for draft in drafts)
     for draft in (draft for draft in undated if len(draft.years) == 1):
@@ -160,6 +169,7 @@ def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: Areas
 
 def _is_foreign(name: str, areas: Areas) -> bool:
     if name.startswith("กลุ่มจังหวัด"):
+        # A cluster's project is foreign in the list of a province, whose code begins with "TH-".
         return areas.whole.startswith("TH-")
     area = areas.by_name(name, (PROVINCE,)).area
     return area is not None and area.startswith("TH-") and not areas.is_own(area)

@@ -1,4 +1,4 @@
-"""Reads counts and totals from a sentence in a title, note or label, such as รวม 3 โครงการ เป็นเงิน 60,000 บาท."""
+"""Reads counts and totals from a Thai sentence in a spreadsheet, such as "3 projects, total 60,000 baht"."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ _AMOUNT: Final = re.compile(
     rf"(?<![\d,.])(?!25\d\d )\d[\d,]*(?:\.(?P<decimals>\d+))?{CLOSING_MARK}? ?(?P<unit>(?:พัน|หมื่น|แสน|ล้าน)*บาท|ลบ\.)"
 )
 _SUMS_UP: Final = re.compile(r"(?<!ไม่)รวม(?!ภาษี|ถึง|ค่า|อยู่)|ทั้งสิ้น|ทั้งหมด|เป็นเงิน|ตัวอักษร|total", re.IGNORECASE)
+# Words such as "more than", "each", "ceiling" and "remaining", which show that a figure is not the total.
 _ANOTHER_FIGURE: Final = re.compile(
     r"เกิน|กว่า|ขึ้นไป|(?<!แ)ละ ?\d|กรอบ|คงเหลือ|เบิกจ่าย|สมทบ|ไม่รวม|ยกเลิก|ที่แล้ว|ที่ผ่านมา|(?:ลำดับ|โครงการ|รายการ)ที่ ?\d"
 )

@@ -1,6 +1,7 @@
 """Finds the subtotals in a project list.
 
-A row that adds up other rows is their group heading, their total or the project to which they belong.
+A row that adds up other rows is their group heading, their total or the project to which they belong. An entry is one
+classified row, and a record is a first row (`head`) with the rows that continue it.
 """
 
 from __future__ import annotations
@@ -137,6 +138,7 @@ def _is_project(subtotal: SubtotalNode, records_by_row: RecordsByRow) -> bool:
     parts = [part.head for part in subtotal.parts]
     if subtotal.is_below:
         return False
+    # Ranks come from a name's first word, and increase from groups through projects to activities.
     if Rank.GROUP < rank_of(row.name) < Rank.MAIN_ACTIVITY <= min(rank_of(part.name) for part in parts):
         return True
     if any(part.number for part in parts):

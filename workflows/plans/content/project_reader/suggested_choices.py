@@ -1,4 +1,8 @@
-"""Proposes the choices about one table, and samples its cells as evidence."""
+"""Records the reader's guesses about one table of projects, and applies the user's choices instead.
+
+A choice is identified by its aspect, such as the currency unit, and its subject, such as a row or cell. Questions do
+not interrupt the reading: they are collected, and the file is read again with the answers.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ from workflows.imports.readers.tables import SheetColumn, SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell
 
 SAMPLE_SIZE: Final = 60
+# the option that leaves a cell as it is
 KEEP: Final = "keep"
 _MAX_CELL_QUESTIONS: Final = 5
 _MAX_CELL_TEXT: Final = 200
@@ -47,6 +52,7 @@ class Proposals:
         self._offers = 0
         self._corrected: set[CellRef] = set()
         self._samples: dict[int, list[str]] = {}
+        # reason, cell, proposed value and options
         self._doubts: list[tuple[str, CellRef, str, Sequence[str]]] = []
 
     def sample(self, column: int) -> list[str]:

@@ -32,6 +32,7 @@ class Total:
     year_columns: dict[int | None, int] = field(default_factory=dict)
     """The column of each year's amount. The key None is the total of all years."""
     statement: StatedFigures | None = None
+    # the unit of the row's amounts, in baht
     scale: int = 1
     spans: list[Span] = field(default_factory=list)
     may_cover_file: bool = False
@@ -75,15 +76,15 @@ class RunningSums:
         """Check each total against the span that matches it best. A wrong amount is also a finding."""
         checks = []
         findings = []
-        carried = 0  # A grand total may add up the subtotals as they are written.
+        accumulated_error = 0  # A grand total may add up the subtotals as they are written.
         for total in totals:
             spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
             spans = [(first, end) for first, end in spans if first < end]
             for kind, comparison in self._compare(total, spans) if spans else ():
                 if kind is CheckKind.MONEY and comparison.error:
-                    if comparison.stated - comparison.read == carried and comparison.span[0] == spans[0][0]:
+                    if comparison.stated - comparison.read == accumulated_error and comparison.span[0] == spans[0][0]:
                         continue
-                    carried += comparison.stated - comparison.read
+                    accumulated_error += comparison.stated - comparison.read
                     findings.append(self._mismatch(total, comparison))
                 source = total.source if comparison.column is None else replace(total.source, column=comparison.column)
                 checks.append(self._check(kind, source, comparison))
@@ -207,4 +208,5 @@ def _rounding_tolerance(total: Total, span: Span) -> int:
     step = total.scale * SATANG_PER_BAHT // 100
     while total.money.amount % step:
         step //= 10
+    # Independent rounding errors grow with the square root of the number of amounts.
     return step * isqrt(span[1] - span[0])

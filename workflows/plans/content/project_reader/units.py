@@ -1,4 +1,8 @@
-"""Decides whether the amounts of a table are in baht, thousands or millions."""
+"""Decides whether the amounts of a table are in baht, thousands or millions.
+
+`proposals.decide` records a guess, and `proposals.ask` also makes it a question. Both return the user's choice instead,
+if there is one. A `section` or `subject` names the part of the sheet to which the choice applies.
+"""
 
 from __future__ import annotations
 

@@ -58,7 +58,7 @@ def with_totals(activities: Activities, totals: Mapping[int, int | None], step: 
 
 
 def with_stated_total(project: Project, before: Activities, after: Activities) -> Project:
-    """Update a stated total that agreed with the activities. One that differed stays, as does its finding."""
+    """Update a project's stated total if it agreed with its activities. A total that differed is kept."""
     return replace(project, stated_total=total_of(after)) if project.stated_total == total_of(before) else project
 
 
