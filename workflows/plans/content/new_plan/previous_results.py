@@ -28,9 +28,8 @@ ResultParagraph: TypeAlias = tuple[BlockKind, str]
 class ResultSource(NamedTuple):
     """The functions that read evaluations."""
 
-    lines: Callable[
-        [Session, Document, dt.date], Sequence[ResultParagraph]
-    ]  # the first is a heading that names the period
+    # The first paragraph is a heading that names the period.
+    lines: Callable[[Session, Document, dt.date], Sequence[ResultParagraph]]
     open_lessons: Callable[[Session, str], int]
     # the previous plan's funded one-off projects
     funded_one_offs: Callable[[Session, Document, dt.date], set[str]]

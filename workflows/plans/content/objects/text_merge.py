@@ -6,7 +6,7 @@ is the version from which your edit began. A clash is a conflict between the two
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, fields, replace
 from typing import Any, NamedTuple
 
@@ -55,18 +55,20 @@ def merge_text(
     contested = {clash.key: _merge_block(base_blocks.get(clash.key), clash, chosen) for clash in merged.clashes}
     order = merged_order([*base_blocks], [*your_blocks], [*their_blocks])
 
-    def assemble(attribute: str, uncontested: dict[str, Block], ids: Sequence[str]) -> Blocks:
+    def assemble(
+        select_blocks: Callable[[MergedText], Blocks], uncontested: dict[str, Block], ids: Sequence[str]
+    ) -> Blocks:
         parts = (
-            getattr(contested[block_id], attribute) if block_id in contested else _as_blocks(uncontested.get(block_id))
+            select_blocks(contested[block_id]) if block_id in contested else _as_blocks(uncontested.get(block_id))
             for block_id in ids
         )
         return tuple(block for part in parts for block in part)
 
     return MergedText(
-        kept=assemble("kept", merged.kept, order),
-        shown=assemble("shown", merged.kept, order),
-        base=assemble("base", merged.kept, order),
-        behind=assemble("behind", your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
+        kept=assemble(lambda text: text.kept, merged.kept, order),
+        shown=assemble(lambda text: text.shown, merged.kept, order),
+        base=assemble(lambda text: text.base, merged.kept, order),
+        behind=assemble(lambda text: text.behind, your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
         clashes=[clash for block_merge in contested.values() for clash in block_merge.clashes],
     )
 

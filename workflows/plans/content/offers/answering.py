@@ -105,9 +105,11 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
         if not (reason := clean_offer_text(reply.reason, field="reason")):
             raise ReasonRequired
         copied_project = copies_in(content).get(offered.key)
-        into = {OfferState.TAKEN: copied_project.uid if copied_project else None, OfferState.MERGED: reply.into}.get(
-            OfferState(reply.outcome)
-        )
+        project_by_outcome = {
+            OfferState.TAKEN: copied_project.uid if copied_project else None,
+            OfferState.MERGED: reply.into,
+        }
+        into = project_by_outcome.get(OfferState(reply.outcome))
         if (
             copied_project
             and reply.outcome != OfferState.TAKEN

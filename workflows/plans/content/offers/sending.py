@@ -197,10 +197,8 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
 
 def _is_already_offered(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
     row = previous_offer.row
-    is_pending = previous_offer.state in {OfferState.OPEN, OfferState.LATE} and (row.note, row.provinces) == (
-        note,
-        served_provinces,
-    )
+    is_unanswered = previous_offer.state in {OfferState.OPEN, OfferState.LATE}
+    is_pending = is_unanswered and (row.note, row.provinces) == (note, served_provinces)
     return row.sha256 == sha256 and (is_pending or row.state in IN_THE_PLAN)
 
 

@@ -254,10 +254,8 @@ class ProjectSheetReader:
                 ReaderFinding(code=Code.UNREADABLE, at=position, field=field, text=text)
                 for field, text in unreadable.items()
             ]
-            if self._interpreter.roles.get(position) not in (
-                RowRole.DATA,
-                RowRole.REJECTED,
-            ):  # Tables can be side by side.
+            # Tables can be side by side, so a role that another table gave to this row may have to stay.
+            if self._interpreter.roles.get(position) not in (RowRole.DATA, RowRole.REJECTED):
                 self._interpreter.roles[position] = entry.role
         return drafts
 

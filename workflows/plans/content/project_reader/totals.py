@@ -151,9 +151,8 @@ class RunningSums:
             if amount is not None
         ]
         if money.total is None and len(years) == 1 and money.sum_of_years == self._sum("total", span):
-            return _Comparison(
-                money.sum_of_years, money.sum_of_years, span
-            )  # The sum of all years is in one year's column.
+            # The sum of all years is in one year's column.
+            return _Comparison(money.sum_of_years, money.sum_of_years, span)
         if money.total is None:
             read = sum(comparison.read for comparison in years)
             overall = _Comparison(
