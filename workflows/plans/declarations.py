@@ -1,4 +1,7 @@
-"""Defines the declaration of an application area that ships BPMN processes."""
+"""Defines what an application area (a feature package) declares if it ships BPMN processes.
+
+A contract lists the rules that a process's diagram must follow. A binding adds the code that runs for its tasks.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,7 @@ class PlanningArea(AreaDeclarations):
     inverses: Mapping[str, Inverse] = field(default_factory=dict)
     """The functions that undo the area's handlers, by task type."""
     planning_listeners: Callable[[WorkingDays], Iterable[Ordered[EventListener]]] = lambda _working_days: ()
-    """The listeners that the area's processes need in order to run. `open_with` includes these, but not `listeners`."""
+    """The listeners without which the area's processes cannot run, as opposed to the optional `listeners`."""
     bindings: Sequence[Ordered[Binding[Any]]] = ()
     contracts: Sequence[Ordered[Contract]] = ()
     """The contracts of the area's processes that have no binding."""

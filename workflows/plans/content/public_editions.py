@@ -1,4 +1,4 @@
-"""Reads the files and the content of a sealed edition as the public may see them."""
+"""Reads the files and content of a submitted, read-only (sealed) edition as the public may see them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Queries for a plan's working copy, the content of its editions and the authors of changes."""
+"""Queries for a plan's working copy, the content of its editions and the authors of changes.
+
+The working copy is the editable content. An edition is a numbered version, which is sealed (made read-only) when it is
+submitted. Its canonical file holds its content as JSON.
+"""
 
 from __future__ import annotations
 
@@ -128,7 +132,7 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
 
 
 def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
-    """Return the latest editor of an object other than `but`, for a user who may edit the object."""
+    """Return the latest editor of an object other than `excluding`, for a user who may edit the object."""
     same_object = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
     query = select(ContentChange.actor).where(*same_object, has_action(ChangeAction.CHANGED))
     latest = read.session.scalars(query.order_by(ContentChange.id.desc()).limit(_RECENT_CHANGES_LIMIT))

@@ -1,6 +1,7 @@
 """Manages the files that agencies attach to their data.
 
-Only the agency can read a file until it submits the data. After that, the plan's unit can read it too.
+A data return is an agency's reply to a province's request for data. Only the agency can read a file until it submits
+the data. After that, the province can read it too.
 """
 
 from __future__ import annotations

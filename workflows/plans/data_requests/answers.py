@@ -1,4 +1,8 @@
-"""Reads what people type into the cells of a grid, and turns it into observations."""
+"""Reads an office's answers to a data request, and turns them into observations for the catalogue.
+
+The request is a grid with a row for each statistical series and a cell for each period. A cell holds a number,
+"unchanged", "not collected", or the date on which the value is expected.
+"""
 
 from __future__ import annotations
 
@@ -43,11 +47,16 @@ class AnswerProblem(StrEnum):
 class NoteKind(StrEnum):
     """The kind of remark that is attached to an answer."""
 
+    # the office answered that the value is unchanged
     REPEATED = "repeated"
+    # it replaces a different stored number
     CORRECTED = "corrected"
+    # it is far from the series' other values
     JUMP = "jump"
     NEGATIVE = "negative"
+    # a percentage above 100
     OVER_100 = "over_100"
+    # the parts add up to more than their total
     PARTS = "parts"
 
 
@@ -113,7 +122,7 @@ def read_answer(typed: str, *, last: Decimal | None, today: dt.date, unit: str =
 
 
 def _parse_number(text: str, unit: str) -> Decimal | None:
-    """Read a number in the measure's unit: `13.2 ล้าน` is 13,200,000 คน, but 13.2 ล้านคน."""
+    """Read a number in the measure's unit: "13.2 million" is 13,200,000 in persons, but 13.2 in millions."""
     if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
         return number
     match = _WITH_UNIT.fullmatch(text)
@@ -139,14 +148,14 @@ def _parse_expected_date(text: str, today: dt.date) -> CellAnswer | AnswerProble
     return AnswerProblem.DATE if prefix else AnswerProblem.UNREADABLE
 
 
-def read_reply(rows: Sequence[GridRow], cells: Mapping[str, str], rest: str, today: dt.date) -> GridReply:
-    """Read a grid. `rest` answers the empty cells, and "unchanged" repeats the number before it in the row."""
+def read_reply(rows: Sequence[GridRow], cells: Mapping[str, str], default_answer: str, today: dt.date) -> GridReply:
+    """Read a grid. `default_answer` fills the empty cells, and "unchanged" repeats the previous number."""
     reply = GridReply()
     for row in rows:
         last = row.last
         unit = canonical(row.measure.unit).lower()
         for key in row.cells.values():
-            if not (typed := cells.get(key, "").strip() or rest.strip()):
+            if not (typed := cells.get(key, "").strip() or default_answer.strip()):
                 continue
             answer = read_answer(typed, last=last, today=today, unit=unit)
             if isinstance(answer, AnswerProblem):

@@ -1,4 +1,7 @@
-"""Gives each office one task for all its expired measures, and closes it when none is left."""
+"""Gives each office one task for all its expired measures, and closes it when none is left.
+
+A measure is a statistic that an office keeps current. It has expired when its next value is overdue.
+"""
 
 from __future__ import annotations
 
@@ -86,7 +89,8 @@ class ExpiryTasks(TimedDuty):
         if (row := uow.session.execute(due).first()) is None:
             return 0
         request = uow.session.get_one(DataRequest, row.request_id) if row.request_id else None
-        if request is not None and request.closed_at is not None:  # a repair has moved the work to another step
+        # an administrator has moved the process to another step
+        if request is not None and request.closed_at is not None:
             release(uow.session, request, day_of(uow.now))
         with uow.as_system():
             uow.deployments.lock()  # two workers must not both open a task
@@ -188,4 +192,5 @@ def _start_update_process(uow: UnitOfWork, request: DataRequest, position: str) 
     """Start the update process for the position, or for the planner if the position is vacant."""
     if not filter_filled_positions(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
+    # `whose` names the office that the process concerns.
     UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)

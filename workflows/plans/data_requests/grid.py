@@ -1,4 +1,8 @@
-"""Chooses the series and periods that a request asks for, and loads them with their last values."""
+"""Chooses the series and periods that a data request asks an office for, and loads their last values.
+
+A measure is a statistic in a province's or cluster's catalogue, and a series holds its values for one area and
+category. The request is a grid with a row for each series and a cell for each missing period.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,9 @@ class GridRow:
     """One row of a grid."""
 
     measure: Measure
+    # None if the measure has no values yet
     series: Series | None
+    # the kind of period, such as year or month
     kind: str
     periods: Sequence[str]
     last_period: str | None
@@ -171,6 +177,7 @@ def _find_measure_gaps(
 
     def find_gap(series_id: int | None, last: str | None, kind: str) -> _Gap:
         known_periods = filled_periods.get(kind, ())
+        # `every` is the number of periods between two values, if the measure states it.
         interval = measure.every if kind == measure.period_kind else None
         ended = shift_period(period_containing(today, kind), kind, -1)
         step = interval or usual_gap(known_periods, kind)

@@ -1,4 +1,9 @@
-"""Records the inputs to a plan: data from agencies, and member provinces' input to a cluster plan."""
+"""Records the inputs to a plan: data from agencies, and member provinces' input to a cluster plan.
+
+A cluster closes its inputs at a cut-off date. A later input is an addendum, which the cluster settles by accepting it
+or carrying it over. An offer is a single project that a province proposes. An external unit does not use this
+installation, and its letters are entered as paper records.
+"""
 
 from __future__ import annotations
 
@@ -382,7 +387,7 @@ def settle_addendum(session: Session, cluster: Document, addendum: object, *, no
 
 
 def carry_over_inputs_after_sealing(session: Session, cluster: Document, *, now: dt.datetime) -> None:
-    """Carry over the accepted inputs that arrived after the signed edition was sealed."""
+    """Carry over the accepted inputs that arrived after the signed edition became read-only."""
     number = last_submitted_number(session, cluster)
     sealed_at = get_edition(session, cluster, number).sealed_at if number is not None else None
     if sealed_at is None:

@@ -1,4 +1,7 @@
-"""The tables of data requests."""
+"""The tables of data requests, which ask offices for new values of statistics (measures).
+
+A measure has expired when its next value is overdue. A series holds its values for one area and category.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +20,7 @@ class AskedRow(TypedDict):
 
     measure: int
     series: int | None
+    # the kind of period, such as year or month
     kind: str
     last: str | None  # the last period that had a number
     periods: list[str]
@@ -30,6 +34,7 @@ class DataRequest(Base):
     __table_args__ = (Index("ix_data_request_catalogue", "catalogue", "id"),)
 
     id: Mapped[Key]
+    # the code of the province or cluster that keeps the measures
     catalogue: Mapped[Txt]
     office: Mapped[Txt]
     plan_key: Mapped[Txt | None] = mapped_column(index=True)
@@ -37,9 +42,11 @@ class DataRequest(Base):
     instance_id: Mapped[Txt | None] = mapped_column(index=True)  # Set for a request for expired values.
     measure_ids: Mapped[list[int]] = mapped_column(JSON)
     rows: Mapped[list[AskedRow]] = mapped_column(JSON, deferred=True)
-    answers: Mapped[dict[str, str]] = mapped_column(JSON, default=dict, deferred=True)  # `Answer.text` by cell key
+    # `CellAnswer.text` by cell key
+    answers: Mapped[dict[str, str]] = mapped_column(JSON, default=dict, deferred=True)
     asked: Mapped[int]  # The number of requested cells.
     omitted: Mapped[int]  # cells that exceed the size of a grid
+    # the number of answered cells
     answered: Mapped[int] = mapped_column(default=0)
     late: Mapped[bool] = mapped_column(default=False)
     created_at: Mapped[Moment]

@@ -1,4 +1,8 @@
-"""Finds answers that the history of their series makes unlikely. The sender must confirm them."""
+"""Finds answers to a data request that their series' history makes unlikely.
+
+These are sudden jumps, unexpected negative numbers, percentages above 100, and parts that exceed their total. The
+sender must confirm them.
+"""
 
 from __future__ import annotations
 

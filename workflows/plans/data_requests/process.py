@@ -1,4 +1,6 @@
-"""The actions that request figures and record the answers, in a plan's process and in `data-update`.
+"""Requests statistics (measures) from offices and records the answers when process tasks change.
+
+A request belongs either to a plan's process or to the process `data-update`, which asks for overdue values.
 
 Completing a task raises `InvalidSelection` for an unknown measure or office, and `InvalidAnswer` for a cell that cannot
 be read. An unusual number raises `UnconfirmedJump` or `UnconfirmedAnswer` unless `confirmed` is set.
@@ -46,7 +48,10 @@ from workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DAT
 from workflows.processes.bindings.binding import ActionEffects, Binding
 
 VARIABLE: Final = "figures"
-"""The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
+"""The task variable with the answers.
+
+It has the keys `cells`, `rest` (the answer for all empty cells), `provisional` and `confirmed`.
+"""
 
 
 def _create_plan_requests(acting: ActorContext, document: Document, event: engine.events.TaskCompleted) -> None:
@@ -58,7 +63,7 @@ def _create_plan_requests(acting: ActorContext, document: Document, event: engin
 
 
 def _attach_to_plan(acting: ActorContext, document: Document, event: engine.events.TaskEvent) -> None:
-    """Give an office's request to its task, which may replace one that a repair or migration has cancelled."""
+    """Give an office's request to its task, which may replace a task that an administrator cancelled."""
     session = acting.session
     if isinstance(event, engine.events.TaskReopened):
         if reopened := request_of_task(session, event.task_id):
@@ -113,6 +118,7 @@ def _record_answers(
 ) -> None:
     """Validate the answers of a completed task and record them in the data catalogue."""
     rows = load_grid(session, request)
+    # If the office replied on paper, the date of its letter counts.
     paper = paper_record_of_task(session, event.task_id)
     reply = _parse_figures(rows, event.variables.get(VARIABLE) or {}, day_of(now))
     figures = mapping(event.variables.get(VARIABLE))

@@ -1,4 +1,4 @@
-"""Selects the measures that a plan requests, and the office that is asked for each."""
+"""Selects the statistics (measures) that a plan requests, and the office that is asked for each."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ class Suggestion(NamedTuple):
 
     measure: Measure
     office: str  # empty if no asked office owns it or was asked for it last time
+    # preselected in the form
     is_chosen: bool
+    # requested last time
     was_chosen: bool
 
 

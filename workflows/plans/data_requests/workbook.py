@@ -1,4 +1,8 @@
-"""Reads a filled-in grid from a spreadsheet. Codes identify rows and columns, so their order does not matter."""
+"""Reads an office's answers to a data request from a spreadsheet.
+
+Each row has a code, such as S12 for a series or M3 for a measure, and each column heading has its period in brackets.
+The order of rows and columns therefore does not matter.
+"""
 
 from __future__ import annotations
 
@@ -26,9 +30,13 @@ class SkipReason(StrEnum):
     """Why a cell of the file was not loaded."""
 
     NOT_REQUESTED = "not_requested"
+    # the file gives different answers for one cell
     CONFLICT = "conflict"
+    # the row's code belongs to another row's name
     MISPLACED = "misplaced"
+    # a formula without a stored result
     UNCOMPUTED = "uncomputed"
+    # the text is struck through
     STRUCK = "struck"
 
 

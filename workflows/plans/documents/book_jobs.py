@@ -1,6 +1,10 @@
 """Orders and renders the plan book of an edition.
 
-Anyone who may read the content can request the book. A background job renders it, and no decision waits for that job.
+Anyone who may read the content can request the book, which is the whole plan as a PDF and a Word file. A background job
+renders it, and no decision waits for that job.
+
+A sealed edition has been submitted and is read-only. The office seal is unrelated: it is the installation's digital
+signature on the PDF of a plan that was signed online.
 """
 
 from __future__ import annotations
@@ -87,7 +91,7 @@ def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.dateti
 
 
 def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: bool = False) -> None:
-    """Order a book. Only `again` replaces one that is being printed, or that a sealed edition already has."""
+    """Order a book. Only `force` replaces one that is being printed, or that a sealed edition already has."""
     # The lock serialises concurrent requests.
     if (locked_file := session.get(PlanFile, file.id, with_for_update=True)) is None:
         return
@@ -113,9 +117,11 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
     book.due_at = now
     book.changed_at = now
     book.attempts = 0
+    # the number of finished steps
     book.made = 0
     of_draft = _is_draft(session, locked_file)
     book.version = ""
+    # the problems of the print, as JSON
     book.troubles = "[]"
     book.of_draft = of_draft
     book.content_sha256 = ""
@@ -210,6 +216,7 @@ class BookRenderer(FormRenderer):
         self._finish(
             lease,
             state=PrintState.READY,
+            # only a sealed edition has a verification code
             of_draft=not manuscript.imprint.code,
             signature_id=signature_id,
             version=style.version,

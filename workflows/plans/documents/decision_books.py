@@ -32,7 +32,7 @@ def order_book_for_decision(session: Session, event: object, now: dt.datetime) -
 def order_signed_book(session: Session, edition: Edition, now: dt.datetime) -> None:
     """Order the book again with the signature on its cover.
 
-    Without an office key, a book that nobody has requested yet is not ordered.
+    Without a key for digitally sealing PDFs, a book that nobody has requested yet is not ordered.
     """
     if (file := file_of(session, edition)) is None or online_signature(session, edition) is None:
         return

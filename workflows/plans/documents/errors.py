@@ -11,7 +11,9 @@ from workflows.core.errors import DomainError
 class PrintProblem(StrEnum):
     """Why a form could not be printed."""
 
+    # The PDF template has an error.
     TEMPLATE = "template"
+    # The template imports another file or package.
     IMPORTS = "imports"
     WORD = "word"  # This member and the next three are errors in the layout.
     SHAPE = "shape"
@@ -19,7 +21,9 @@ class PrintProblem(StrEnum):
     TOO_OFTEN = "too_often"
     TIME = "time"
     MEMORY = "memory"
+    # The edition's stored content is damaged.
     SEAL = "seal"
+    # The server, rather than the template, failed.
     MACHINE = "machine"
     CHARACTER = "character"  # This member and the following ones are warnings about a book that was printed.
     OLD_TEMPLATE = "old_template"

@@ -33,16 +33,22 @@ class AddFormVersion(ChangeCommand[None]):
     """
 
     kind: ClassVar[str] = "form_version"
+    # the action that may need a second administrator's approval
     covers: ClassVar[tuple[str, ...]] = ("forms",)
 
+    # empty for all provinces and clusters
     unit: str
     from_year: int
     to_year: int | None
+    # Thai or Arabic
     digits: str
+    # the unit in which amounts are printed
     money: str
     font: str
     layout: str
+    # the layout of official letters
     letters: str
+    # the PDF template
     source: str
     reason: str
 

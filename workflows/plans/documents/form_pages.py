@@ -1,4 +1,8 @@
-"""Builds the form pages from a layout: จ.1 for the plan and each issue, and จ.1-1 for each project."""
+"""Builds the official forms from a layout: the summary (จ.1) and each project's brief (จ.1-1).
+
+The summary has a page for the plan and for each development issue. A layout maps each key to its lines, each a list of
+parts, so `[0][0]` is a key's only value. Its texts have Thai `{fields}`, which a `FieldSubject` fills in.
+"""
 
 from __future__ import annotations
 
@@ -31,22 +35,22 @@ _ACTIVITY: Final = re.compile(r"^(?=กิจกรรมที่ (\d+):)", re.
 _ROW_NUMBER: Final = re.compile(r"\d+\.")
 
 
-def group_projects_by_issue(wording: ContentFormatter, layout: Layout) -> Issues:
+def group_projects_by_issue(formatter: ContentFormatter, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
-    content = wording.content
-    number = wording.style.number
+    content = formatter.content
+    number = formatter.style.number
     issues = {
-        uid: FieldSubject(wording, issue.name, number(issue.number or ""), item=content.items[uid])
+        uid: FieldSubject(formatter, issue.name, number(issue.number or ""), item=content.items[uid])
         for uid, issue in numbered_issues(content).items()
     }
     projects_by_issue: defaultdict[str, list[FieldSubject]] = defaultdict(list)
     for project in content.every(Project):
         first_issue = min(
-            wording.served(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
+            formatter.served(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
         )
         key = first_issue if isinstance(first_issue, str) else first_issue.uid
-        issues.setdefault(key, FieldSubject(wording, key or _NO_ISSUE))
-        projects_by_issue[key].append(FieldSubject(wording, project.body.name, projects=[project], item=project))
+        issues.setdefault(key, FieldSubject(formatter, key or _NO_ISSUE))
+        projects_by_issue[key].append(FieldSubject(formatter, project.body.name, projects=[project], item=project))
     groups = []
     count = 0
     for key in sorted(issues, key=lambda key: not key):
@@ -57,22 +61,22 @@ def group_projects_by_issue(wording: ContentFormatter, layout: Layout) -> Issues
     return groups
 
 
-def build_summary_sheets(wording: ContentFormatter, layout: Layout, issues: Issues) -> Iterator[Sheet]:
+def build_summary_sheets(formatter: ContentFormatter, layout: Layout, issues: Issues) -> Iterator[Sheet]:
     """Yield the sheets of form จ.1. A plan without issues or projects still gets one empty sheet."""
-    content = wording.content
+    content = formatter.content
 
-    def build_page(page: str, name: str, it: FieldSubject, rows: Mapping[str, Sequence[FieldSubject]]) -> Sheet:
+    def build_page(page: str, name: str, subject: FieldSubject, rows: Mapping[str, Sequence[FieldSubject]]) -> Sheet:
         table_names = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
         return _build_sheet(
-            layout[page], name, it, [build_table(layout[table], it, rows[table]) for table in table_names]
+            layout[page], name, subject, [build_table(layout[table], subject, rows[table]) for table in table_names]
         )
 
     if keys.OVERVIEW in layout:
         whole_plan = FieldSubject(
-            wording, projects=[project for issue, _projects in issues for project in issue.projects]
+            formatter, projects=[project for issue, _projects in issues for project in issue.projects]
         )
         indicators = _indicators(
-            wording, (indicator for target in wording.targets for indicator in content.parts(target.uid, Indicator))
+            formatter, (indicator for target in formatter.targets for indicator in content.parts(target.uid, Indicator))
         )
         yield build_page(
             keys.OVERVIEW,
@@ -81,9 +85,9 @@ def build_summary_sheets(wording: ContentFormatter, layout: Layout, issues: Issu
             {keys.INDICATORS: indicators, keys.ISSUES: [group[0] for group in issues]},
         )
     elif not issues:
-        issues = [(FieldSubject(wording, _NO_ISSUE), [])]
+        issues = [(FieldSubject(formatter, _NO_ISSUE), [])]
     for position, (issue, projects) in enumerate(issues, 1):
-        indicators = _indicators(wording, content.within(issue.item.uid) if issue.item.uid else [])
+        indicators = _indicators(formatter, content.within(issue.item.uid) if issue.item.uid else [])
         yield build_page(
             keys.ISSUE, f"ประเด็น {position}", issue, {keys.INDICATORS: indicators, keys.PROJECTS: projects}
         )
@@ -101,28 +105,29 @@ def _build_brief_row(topic: str, text: str, project: FieldSubject) -> Row:
     """Return a row of a project brief. Activities get sub-numbers of the row's number."""
     topic = fill_text(topic, project)
     cell_text = fill_text_or_dash(text, project)
+    # the field "activities"
     outlined = "{กิจกรรม}" in text
     if outlined and (number := _ROW_NUMBER.match(topic)):
         cell_text = _ACTIVITY.sub(lambda match: f"{number[0]}{match[1]} ", cell_text)
     return [Cell(topic, bold=True), Cell(cell_text, places=has_place_fields(text), outlined=outlined)]
 
 
-def _indicators(wording: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
-    return numbered_subjects(wording, (part for part in items if isinstance(part.body, Indicator)))
+def _indicators(formatter: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
+    return numbered_subjects(formatter, (part for part in items if isinstance(part.body, Indicator)))
 
 
-def numbered_subjects(wording: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
+def numbered_subjects(formatter: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
     """Wrap content objects as subjects for the fields of a layout, numbered from 1."""
     return [
-        FieldSubject(wording, part.body.called, wording.style.number(position), item=part)
+        FieldSubject(formatter, part.body.called, formatter.style.number(position), item=part)
         for position, part in enumerate(items, 1)
     ]
 
 
 def unreadable_amount_notes(subject: FieldSubject) -> list[str]:
     """Return the note that a total omits unreadable amounts, or an empty list if it omits none."""
-    unread = sum(unread_amounts(subject.words.content, project.uid) for project in subject.projects)
-    return [_UNREADABLE_AMOUNTS_NOTE.format(subject.words.style.number(unread))] if unread else []
+    unreadable_count = sum(unread_amounts(subject.words.content, project.uid) for project in subject.projects)
+    return [_UNREADABLE_AMOUNTS_NOTE.format(subject.words.style.number(unreadable_count))] if unreadable_count else []
 
 
 def _build_sheet(page: Section, name: str, subject: FieldSubject, tables: Sequence[Table]) -> Sheet:

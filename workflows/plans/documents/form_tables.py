@@ -1,4 +1,8 @@
-"""Builds the tables of form จ.1 with the columns, groups and totals that a layout defines."""
+"""Builds the tables of the official summary form with the columns, groups and totals of a layout.
+
+The layout's texts have `{fields}`, which are filled in from each row's subject, such as a project. A cell's `across`
+and `down` are its column and row spans, and `leads` is the depth of the group that it heads.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,9 @@ class _Column:
     above: str  # the heading that it shares with its neighbours
     heading: str
     width: int
+    # the cell text with its fields
     text: str
+    # 0 unless the column is repeated for each year
     year: int
 
 
@@ -45,31 +51,31 @@ def sort_by_groups(section: Section, rows: Sequence[FieldSubject]) -> list[Field
 
 
 def build_table(
-    section: Section, whole: FieldSubject, rows: Sequence[FieldSubject], years: Sequence[int] = ()
+    section: Section, total_subject: FieldSubject, rows: Sequence[FieldSubject], years: Sequence[int] = ()
 ) -> Table:
     """Return a table with a row for each subject.
 
-    `whole` is the subject of the total rows. `years` defaults to the plan's years.
+    `total_subject` is the subject of the total rows. `years` defaults to the plan's years.
     """
-    columns = list(_build_columns(section, whole, years or whole.words.content.frame.years))
+    columns = list(_build_columns(section, total_subject, years or total_subject.words.content.frame.years))
     table_rows = list(_build_rows(columns, section.get(GROUP, ()), rows, 0))
     table_rows += [
-        _build_total_row(columns, Cell(fill_text(text, whole), align="right"), whole)
+        _build_total_row(columns, Cell(fill_text(text, total_subject), align="right"), total_subject)
         for (text,) in section.get(TOTAL, ())
     ]
     return Table([column.width for column in columns], _build_header_rows(columns), table_rows)
 
 
-def _build_columns(section: Section, whole: FieldSubject, years: Sequence[int]) -> Iterator[_Column]:
+def _build_columns(section: Section, total_subject: FieldSubject, years: Sequence[int]) -> Iterator[_Column]:
     """Yield the columns of a table.
 
     The column for money outside the plan's years, which makes the rows add up, appears only if there is such money.
     """
     for index, (heading, width, text) in enumerate(section[COLUMN]):
-        if not index or OUTSIDE not in extract_field_names(text) or whole.words.has_money_outside:
+        if not index or OUTSIDE not in extract_field_names(text) or total_subject.words.has_money_outside:
             for year in years if is_yearly(heading) else [0]:
                 above, _separator, column_heading = (
-                    fill_text(part.strip(), replace(whole, year=year)) for part in heading.rpartition(">")
+                    fill_text(part.strip(), replace(total_subject, year=year)) for part in heading.rpartition(">")
                 )
                 yield _Column(above, column_heading, int(width), text, year)
 
@@ -93,9 +99,12 @@ def _build_rows(
     group_text, named_heading, unnamed_heading = levels[depth]
     groups = _group_rows(group_text, rows)
     for number, (name, members) in enumerate(groups.items(), 1):
-        wording = members[0].words
+        formatter = members[0].words
+        # If the heading prints the field "number" itself, a number in the name is dropped.
         group_name = without_number(name) if "ลำดับ" in extract_field_names(named_heading) else name
-        group = FieldSubject(wording, group_name, wording.style.number(number), [subject.item for subject in members])
+        group = FieldSubject(
+            formatter, group_name, formatter.style.number(number), [subject.item for subject in members]
+        )
         if name or len(groups) > 1:
             yield _build_total_row(
                 columns, Cell(fill_text(named_heading if name else unnamed_heading, group), leads=depth + 1), group

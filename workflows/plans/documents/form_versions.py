@@ -1,4 +1,8 @@
-"""Finds the form version in force for a plan, and validates and stores new versions and fonts."""
+"""Finds the form version in force for a plan, and validates and stores new versions and fonts.
+
+A version defines how official forms, books and letters look. It is stored as a `Template` and loaded as a
+`DocumentStyle`. A sealed edition has been submitted, and its documents carry a verification code.
+"""
 
 from __future__ import annotations
 
@@ -163,6 +167,7 @@ def check_prints(style: DocumentStyle, day: dt.date) -> None:
     for sealed in (False, True):
         render_sample(style, day, sealed=sealed)
     if style.source != shipped_source():
+        # A custom PDF template need not support books and letters.
         if style.sets_books:
             render_sample(style, day, sealed=True, form=BookFormat.PDF)
         if style.sets_letters:

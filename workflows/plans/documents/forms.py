@@ -1,4 +1,8 @@
-"""Renders a plan's content file as official forms or as the plan book, and renders official letters."""
+"""Renders a plan's content file as official forms or as the plan book, and renders official letters.
+
+The forms are the summary (จ.1) and a brief for each project (จ.1-1). The imprint identifies the plan and edition on
+each page, and has a verification code once the edition is submitted.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +37,7 @@ class Format(StrEnum):
     PDF = "pdf"
     DOCX = "docx"
     XLSX = "xlsx"
+    # the summary as a PDF, without the briefs
     SUMMARY = "form-pdf"
 
     @property
@@ -105,14 +110,14 @@ def footer_of(imprint: Imprint, style: DocumentStyle) -> list[str]:
     return [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
 
 
-def _build_forms(wording: ContentFormatter, imprint: Imprint, *, briefs: bool = True) -> Forms:
-    style = wording.style
-    layout = parse_layout(wording.style.layout)
-    issues = group_projects_by_issue(wording, layout)
+def _build_forms(formatter: ContentFormatter, imprint: Imprint, *, briefs: bool = True) -> Forms:
+    style = formatter.style
+    layout = parse_layout(formatter.style.layout)
+    issues = group_projects_by_issue(formatter, layout)
     return Forms(
         imprint=imprint,
         foot=footer_of(imprint, style),
-        summary=list(build_summary_sheets(wording, layout, issues)),
+        summary=list(build_summary_sheets(formatter, layout, issues)),
         briefs=[build_brief_sheet(layout, project) for _issue, projects in issues if briefs for project in projects],
     )
 
@@ -153,8 +158,8 @@ def lay_out_book(
     Raises:
         NotPrinted: The layout is invalid.
     """
-    wording = replace(_wording(file, imprint, style), references=references or ReferenceNames())
-    book = with_annex(build_book(wording, parse_layout(style.layout), _build_forms(wording, imprint)), annex)
+    formatter = replace(_wording(file, imprint, style), references=references or ReferenceNames())
+    book = with_annex(build_book(formatter, parse_layout(style.layout), _build_forms(formatter, imprint)), annex)
     return replace(book_in_digits(book, style), images=images or {})
 
 

@@ -1,4 +1,8 @@
-"""The tables for generated documents (`paper_*`): form versions, fonts, letterheads, jobs and output."""
+"""The tables for generated documents (`paper_*`): form versions, fonts, letterheads, jobs and output.
+
+A sealed edition has been submitted and is read-only. `actor` is a user's ID, and `capacity` is the position in which
+that user acted.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +41,9 @@ class Template(Base, FromRequest):
     # The layout of letters and minutes. Empty means the built-in layout.
     letters: Mapped[Txt] = mapped_column(server_default="")
     source: Mapped[Txt]  # The PDF template. Empty means the built-in template.
+    # Thai or Arabic.
     digits: Mapped[Txt]
+    # The unit in which amounts are printed.
     money: Mapped[Txt]
     font: Mapped[Txt]
     note: Mapped[Txt]
@@ -167,6 +173,7 @@ class Letterhead(Base):
     contact: Mapped[Txt]
     # The signer of letters that are not signed in a task. Empty means the head of the unit.
     signer: Mapped[Txt]
+    # The signer's title.
     post: Mapped[Txt]
     book_digits: Mapped[Txt | None]  # for plan books and forms; None follows the template
     emblem: Mapped[bytes] = mapped_column(LargeBinary)
@@ -189,6 +196,7 @@ class StoredLetter(Base):
     task_id: Mapped[Txt]
     kind: Mapped[Txt]
     mark: Mapped[Txt]  # Identifies the completion of the task and the correction of its decision.
+    # The version of the forms.
     version: Mapped[Txt]
     letterhead: Mapped[Ref]  # 0 means the default letterhead.
     pdf_sha256: Mapped[Txt]

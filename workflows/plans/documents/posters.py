@@ -36,6 +36,7 @@ class Notice:
     title: str
     headline: str
     invitation: str
+    # the URL that the QR code links to
     address: str = ""
     how_to_scan: str = ""
     parts: tuple[NoticeSection, ...] = ()

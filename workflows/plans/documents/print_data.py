@@ -1,4 +1,8 @@
-"""Loads the data for rendering an edition in advance, so that no transaction is open during rendering."""
+"""Loads the data for rendering an edition in advance, so that no transaction is open during rendering.
+
+A style is one version of the official forms, and the imprint identifies the edition on each page. A sealed edition has
+been submitted and is read-only.
+"""
 
 from __future__ import annotations
 

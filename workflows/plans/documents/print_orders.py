@@ -1,4 +1,4 @@
-"""Orders the generated documents of an edition when it is sealed, and retries or waives failed ones.
+"""Orders an edition's generated documents when it is submitted (sealed), and retries or waives failures.
 
 Decisions on the edition wait until the documents are ready or waived.
 """
@@ -55,6 +55,7 @@ class PrintOrders:
     def order(self, session: Session, file: PlanFile, now: dt.datetime) -> None:
         """Order the generated documents of a content file that is being sealed."""
         empty = dict.fromkeys(("version", "reason", "actor", "capacity"), "")
+        # `turn` identifies the worker's current lease, `made` counts finished documents, and `troubles` lists errors.
         counts = dict.fromkeys(("attempts", "turn", "made"), 0)
         due = {"state": PrintState.WAITING, "due_at": now, "changed_at": now}
         session.add(Printing(file_id=file.id, code=file.sha256[:CODE_LENGTH], troubles="[]", **empty, **counts, **due))

@@ -1,6 +1,7 @@
 """Renders an edition's forms in a background job.
 
-The job renders outside any transaction, and then stores all the documents together.
+The job renders outside any transaction, and then stores all the documents together. Its row counts the finished
+documents in `made`, and lists the errors as JSON in `troubles`.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ log = logging.getLogger("workflows.papers.press")
 
 
 class FormRenderer(LeasedRunner):
-    """Renders the official forms of sealed editions."""
+    """Renders the official forms of submitted editions."""
 
     table: ClassVar[type[RenderingJob]] = Printing
     on_claim = MappingProxyType({"state": PrintState.PRINTING, "made": 0, "troubles": "[]"})

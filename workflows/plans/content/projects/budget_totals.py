@@ -1,4 +1,8 @@
-"""Sums a plan's money by project set, issue and source, and calculates the totals shown in lists of files."""
+"""Sums a plan's money by project set, issue and source, and calculates the totals for lists of files.
+
+Amounts are in satang. An amount is omitted from the sums if it has no year, or could not be parsed and is kept as
+`typed` text. A canonical file is a plan's content as JSON.
+"""
 
 from __future__ import annotations
 
@@ -139,15 +143,15 @@ def money_by_set(content: Content) -> list[tuple[str | None, int]]:
     return [*sets, *([(None, sum(ungrouped))] if ungrouped else [])]
 
 
-def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple[str | None, int]]:
+def money_by_issues(content: Content, label_unmatched: Callable[[str], str]) -> list[tuple[str | None, int]]:
     """Return the satang by issue; a project that serves several counts once, under all their names together.
 
-    `typed` returns the label for a typed name that matches no issue of the plan.
+    `label_unmatched` returns the label for a typed name that matches no issue of the plan.
     """
     sums: Counter[str] = Counter()
     for project in content.every(Project):
         names = {
-            typed(issue) if isinstance(issue, str) else label_of(content, issue)
+            label_unmatched(issue) if isinstance(issue, str) else label_of(content, issue)
             for issue in issues_of(content, project)
         }
         sums[" + ".join(sorted(names - {""}))] += sum(content.money(project.uid).values())

@@ -1,4 +1,7 @@
-"""Previews and applies one change to many projects."""
+"""Previews and applies one change to many projects of a plan.
+
+`share` is the part of the plan that an office may edit. It is None for the plan's own writers.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +42,7 @@ class ScaleAmounts:
     """Raise the requested money, or cut it by a negative percentage. Each project's yearly total is rounded once."""
 
     percent: Decimal
-    step: int = 1  # in satang
+    step: int = 1  # totals are rounded to a multiple of this many satang
     year: int | None = None  # None means every year
 
 

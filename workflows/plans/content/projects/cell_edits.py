@@ -100,12 +100,12 @@ def save_cells(
             by_project[project].append(edit)
         elif stored != edited:
             problems[edit] = CellProblem.CONFLICT
-    get_surroundings = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
+    load_matcher = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
     items: list[Item[Body]] = []
     for uid, project_edits in by_project.items():
         draft = _ProjectDraft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
         for edit in sorted(project_edits, key=lambda cell_edit: cell_edit.uid in by_project):  # activities first
-            problem = draft.set_office(edit, get_surroundings) if edit.column == OFFICE else draft.set_amount(edit)
+            problem = draft.set_office(edit, load_matcher) if edit.column == OFFICE else draft.set_amount(edit)
             if problem:
                 problems[edit] = problem
         items += draft.items()
@@ -163,12 +163,12 @@ class _ProjectDraft:
         activities = list(self._activities.values())
         return [replace(self._project, body=with_stated_total(self._body, self._before, activities)), *activities]
 
-    def set_office(self, edit: CellEdit, get_surroundings: Callable[[], Surroundings]) -> CellProblem | None:
+    def set_office(self, edit: CellEdit, load_matcher: Callable[[], Surroundings]) -> CellProblem | None:
         names = dict.fromkeys(str(_parse_cell(OFFICE, edit.text) or "").splitlines())
         if any(read_money(name) is not None for name in names):
             return CellProblem.NOT_AN_OFFICE
         leads_by_name = {office_name(lead): lead for lead in leads_of(self._body, self._before)}
-        leads = [leads_by_name.get(name) or Party(name=name, unit=get_surroundings().office(name)) for name in names]
+        leads = [leads_by_name.get(name) or Party(name=name, unit=load_matcher().office(name)) for name in names]
         self._body, activities = reassigned(self._body, list(self._activities.values()), leads)
         self._activities = {activity.uid: activity for activity in activities}
         return None
@@ -204,6 +204,7 @@ class _ProjectDraft:
     def _with_year(self, activity: Item[Activity] | None, year: int) -> Item[Activity]:
         """Add an amount of zero with the source and expense category that the activity had before the edits."""
         activity = activity or Item(uid=new_uid(), parent=self._project.uid, body=Activity(name=self._body.name))
+        # Until there is an amount, the source and expense category are kept as typed text.
         typed = {entry.field: entry.text for entry in (*self._body.typed, *activity.body.typed)}
         body = activity.body
         if other_amounts := requested(

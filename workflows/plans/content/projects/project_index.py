@@ -1,4 +1,4 @@
-"""Maintains the search index of the projects in sealed content.
+"""Maintains the search index of the projects in sealed content, which is submitted and read-only.
 
 The content files are the source of truth, and `rebuild` recreates the index from them.
 """
@@ -31,7 +31,7 @@ def index_once(session: Session, sha256: str) -> None:
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:
-    """Rebuild the index, and return the row count and the hashes of the files with a broken seal."""
+    """Rebuild the index, and return the row count and the hashes of the files that are damaged."""
     session.execute(delete(SealedProject))
     count = 0
     broken = []

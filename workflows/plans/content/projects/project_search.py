@@ -1,6 +1,7 @@
 """Searches projects by name, place, office and amount.
 
-For each unit, the search covers the newest sealed edition that the user may read.
+For each province or cluster, the search covers the newest submitted (sealed) edition that the user may read in their
+current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of those areas' codes.
 """
 
 from __future__ import annotations
@@ -179,7 +180,7 @@ class ProjectSearch:
         digits = DISTRICT if province else PROVINCE
         counts: Counter[str] = Counter()
         sums: Counter[str] = Counter()
-        unread: Counter[str] = Counter()
+        unreadable_counts: Counter[str] = Counter()
         for sha256, areas, count, satang in self._groups:
             area_codes = areas.split() or [self._sources[sha256].document.unit.removeprefix("TH-")]
             within = (
@@ -188,8 +189,8 @@ class ProjectSearch:
             for area in {code[:digits] for code in within} or {""}:
                 counts[area] += count
                 sums[area] += int(satang)
-                unread[area] += self._unreadable_by_group[sha256, areas]
-        return {area: ProjectTally(count, sums[area], unread[area]) for area, count in counts.most_common()}
+                unreadable_counts[area] += self._unreadable_by_group[sha256, areas]
+        return {area: ProjectTally(count, sums[area], unreadable_counts[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return the name, latitude and longitude for each place of the matching projects.

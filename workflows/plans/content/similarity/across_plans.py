@@ -1,4 +1,8 @@
-"""Finds likely duplicates across plans: projects that describe similar work, the nearest first."""
+"""Finds likely duplicates across plans: projects that describe similar work, the nearest first.
+
+Names are compared by their character trigrams, after bitmaps of the hashed trigrams have selected a few candidates.
+`DISTRICT` is the length of a district's code.
+"""
 
 from __future__ import annotations
 
@@ -113,11 +117,12 @@ def likely_duplicates(
 
 
 def find_similar_offered_projects(
-    content: Content, among: Collection[str] | None
+    content: Content, project_uids: Collection[str] | None
 ) -> Iterator[tuple[Item[Project], Item[Project]]]:
     """Pair a cluster's projects with the most similar earlier project, if either came from a province.
 
-    As for offers, similarity does not depend on location. Projects of the same set are never paired.
+    Location is ignored, and projects of the same set are never paired. `project_uids` limits the projects for which a
+    match is sought.
     """
     if content.frame.level != PlanLevel.CLUSTER:
         return
@@ -125,7 +130,9 @@ def find_similar_offered_projects(
     if not any(project.derived_from for project in projects):
         return
     project_keys = tuple((project.body.name, project.parent, project.derived_from is not None) for project in projects)
-    indexes = tuple(index for index, project in enumerate(projects) if among is None or project.uid in among)
+    indexes = tuple(
+        index for index, project in enumerate(projects) if project_uids is None or project.uid in project_uids
+    )
     yield from ((projects[later], projects[earlier]) for later, earlier in _find_most_similar(project_keys, indexes))
 
 

@@ -1,6 +1,7 @@
 """Searches for likely duplicates in a background job.
 
-A request contains all the compared data, and its hash identifies the result.
+A request contains all the compared data, and its hash identifies the result. The job's row stores the request in the
+column `asked` and the result in `found`, both as JSON.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ class SearchProgress(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class DuplicateQuery:
-    """A plan's projects and the projects to compare them with, serialised as JSON in `asked`."""
+    """A plan's projects and the projects to compare them with, serialised as JSON."""
 
     document_id: int
     asked: str

@@ -1,4 +1,4 @@
-"""Finds projects whose names resemble a name being typed, in a working copy or in sealed plans.
+"""Finds projects whose names resemble a name being typed, in a draft or in submitted (sealed) plans.
 
 Names are compared by their character trigrams. A bitmap of the hashed trigrams first narrows the search to a few
 candidates.
@@ -38,7 +38,7 @@ _bitmap_cache: Final = Cache[str, tuple[list[str], list[int]]](_MAX_CACHED_FILES
 
 
 def find_similar_in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
-    """Return the plan's projects with the most similar names, except the project whose uid is `but`."""
+    """Return the plan's projects with the most similar names, except the one with `excluded_uid`."""
     if len(trigrams := extract_trigrams(typed)) < _MIN_TRIGRAMS:
         return []
     projects = content.every(Project)

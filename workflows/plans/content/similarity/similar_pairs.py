@@ -1,4 +1,7 @@
-"""Finds pairs of similar projects in a plan and classifies them by work, location and years."""
+"""Finds pairs of similar projects in a plan and classifies them by work, location and years.
+
+A pair is probably the same project, a series (sections or phases of one work), or neighbours.
+"""
 
 from __future__ import annotations
 
@@ -32,23 +35,23 @@ _SECTION_DETAILS: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!ห
 
 @dataclass(frozen=True, slots=True)
 class SimilarPair:
-    """A project (`again`), an earlier project that it resembles (`first`), and their likely relation."""
+    """A project, an earlier project that it resembles, and their likely relation."""
 
     again: Item[Project]
     first: Item[Project]
     likely: Likeness
 
 
-def find_similar_pairs(content: Content, among: Collection[str] | None = None) -> Iterator[SimilarPair]:
+def find_similar_pairs(content: Content, project_uids: Collection[str] | None = None) -> Iterator[SimilarPair]:
     """Yield one pair for each project that resembles an earlier one. Repeated projects come first.
 
-    If `among` is given, the search is limited to the kinds of work that those projects describe.
+    If `project_uids` is given, the search is limited to the kinds of work that those projects describe.
     """
     projects = content.every(Project)
     works_by_uid = content.of_projects(_project_work)
     identities = content.of_projects(_project_identity)
-    if among is not None:
-        selected_works = {works_by_uid[uid] for uid in among}
+    if project_uids is not None:
+        selected_works = {works_by_uid[uid] for uid in project_uids}
         projects = list(compress(projects, map(selected_works.__contains__, works_by_uid.values())))
         locations = {identities[project.uid].where for project in projects}
         identities = {uid: identity for uid, identity in identities.items() if identity.where in locations}
@@ -101,11 +104,11 @@ def _find_repeated(content: Content, identities: Mapping[str, ProjectIdentity]) 
     """
     uids = list(identities)
     for indexes in find_duplicates(list(identities.values()), lambda index: content.money(uids[index])):
-        first, again = (cast("Item[Project]", content.items[uids[index]]) for index in indexes)
+        first, later = (cast("Item[Project]", content.items[uids[index]]) for index in indexes)
         first_years = {year for year, satang in content.money(first.uid).items() if satang}
-        later_years = {year for year, satang in content.money(again.uid).items() if satang}
+        later_years = {year for year, satang in content.money(later.uid).items() if satang}
         is_series = first_years and later_years and first_years.isdisjoint(later_years)
-        yield SimilarPair(again, first, Likeness.SERIES if is_series else Likeness.SAME)
+        yield SimilarPair(later, first, Likeness.SERIES if is_series else Likeness.SAME)
 
 
 def _project_identity(content: Content, project: Item[Project]) -> ProjectIdentity:

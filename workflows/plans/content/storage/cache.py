@@ -1,4 +1,4 @@
-"""Caches working copies in each process, and reloads only the objects that have changed (ADR 16)."""
+"""Caches plans' editable content (working copies) in each process, reloading only what changed (ADR 16)."""
 
 from __future__ import annotations
 

@@ -32,6 +32,7 @@ class Entry(NamedTuple):
     id: int
     uid: str
     act: ChangeAction
+    # True if a spreadsheet import, rather than a manual edit, made the change.
     by_list: bool
     field: str  # Empty if the entry concerns the whole object.
     old: Any
@@ -141,8 +142,8 @@ def erased_names(session: Session, document_id: int) -> list[str]:
 def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetime) -> None:
     """Append an erasure entry to each log that contains a name, so that readers no longer see the name.
 
-    Existing entries are not modified, and the name has already been removed from the working copies. A log gets the
-    reference only if its working copy contains it and so reveals it anyway.
+    Existing entries are not modified, and the name has already been removed from the working copies. `reference` is the
+    pseudonym that replaces the name. A log gets it only if its working copy contains it and so reveals it anyway.
     """
     query = select(_Change.document_id, func.max(_Change.edition)).where(_shows_name(name))
     logs = session.execute(query.group_by(_Change.document_id)).all()

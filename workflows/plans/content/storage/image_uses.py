@@ -1,4 +1,7 @@
-"""Records which chapters hold which images, so that a hash alone never brings an image into a plan."""
+"""Records which chapters hold which images, so that a hash alone never brings an image into a plan.
+
+An image's holder is either a chapter's uid or the position of the user who uploaded it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Stores, reads and verifies the images of chapters. Content names an image by hash, so a seal covers its bytes."""
+"""Stores, reads and verifies the images of chapters.
+
+Content names an image by hash, so the hash of a submitted (sealed) edition also covers its images. `SealBroken` means
+that such content is missing or altered. A `capacity` is the position in which a user acts.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 UPLOAD_RETENTION: Final = dt.timedelta(days=30)
-MAX_UPLOADED_BYTES: Final = 1024 * MEGABYTE  # to one plan within UPLOADS_KEPT
+MAX_UPLOADED_BYTES: Final = 1024 * MEGABYTE  # to one plan within UPLOAD_RETENTION
 _sealed_images_cache: Final = Cache[str, frozenset[str]](20_000, weigh=lambda hashes: len(hashes) + 1)
 _store_finders: Final[set[Callable[[], FileStore | None]]] = set()
 

@@ -1,4 +1,4 @@
-"""Notifies a cluster of the offers that it receives, and a province of the answers to its offers."""
+"""Notifies a cluster of the projects that provinces offer for its plan, and a province of the answers."""
 
 from __future__ import annotations
 
@@ -37,9 +37,8 @@ def notify_of_offers(
 ) -> None:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
-    `is_bare` means that the offer was merged without its parts. `fate` is what happened to the offer after it was
-    answered; the answer's reason does not apply to that and is omitted. `into_from` is the source province of the
-    project into which the offer was merged.
+    `fate` is what happened to the offer after it was answered, such as its removal; the answer's reason does not apply
+    to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     """
     first = offers[0]
     position = drafters_of(document)
@@ -57,6 +56,7 @@ def notify_of_offers(
         "bare": is_bare,
         "into_from": into_from,
     }
+    # `turn` counts the offer's answers and withdrawals, so each of them is notified once.
     key = f"offer:{first.id}:{first.turn}" + (f":{fate}:{now.timestamp()}" if fate else "")
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
     notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]

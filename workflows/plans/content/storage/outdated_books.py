@@ -1,4 +1,4 @@
-"""Detects plan books that are older than the content of their edition."""
+"""Detects plan books (the whole plan as one document) that are older than their edition's content."""
 
 from __future__ import annotations
 

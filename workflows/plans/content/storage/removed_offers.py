@@ -1,6 +1,7 @@
 """Notifies a province when its accepted offer is removed from the cluster's plan or restored.
 
-This covers only changes that the cluster makes without answering the offer again.
+An offer is a project that a province proposed, and its `into` is the uid of the cluster's project that received it.
+This module covers only changes that the cluster makes without answering the offer again.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Alerts administrators to a broken seal, which a reader or the worker's daily check has detected."""
+"""Alerts administrators to a broken seal, which a reader or the worker's daily check has detected.
+
+A seal is broken if the stored content of a submitted edition, or one of its images, is missing or does not match its
+hash.
+"""
 
 from __future__ import annotations
 

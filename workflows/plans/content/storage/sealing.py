@@ -1,6 +1,7 @@
 """Manages an edition's content file, which has the role `content` (ADR 14).
 
-A draft stores only the file's hash, which is updated at every change. Sealing stores the bytes.
+A draft stores only the file's hash, which is updated at every change. Sealing, which happens when the edition is
+submitted, stores the bytes permanently. A live block is a chart or table that is generated from data until then.
 """
 
 from __future__ import annotations

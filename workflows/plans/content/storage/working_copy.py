@@ -1,4 +1,8 @@
-"""Edits a plan's working copy in one command: checks permissions, places objects and logs changes."""
+"""Edits a plan's working copy in one command: checks permissions, places objects and logs changes.
+
+The working copy is the editable tree of a plan's objects. An office can edit only its share, which is the parts and
+projects assigned to it. A typed link has only a name, which has not been matched to an object yet.
+"""
 
 from __future__ import annotations
 
@@ -101,6 +105,7 @@ def writable(uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor
     secretary = f"{committee_of(document)}@{document.unit}"
     if lock:
         uow.session.refresh(document, with_for_update=True)
+    # While the plan is before its committee, the committee's secretary may edit it too.
     if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
         POLICY.check_position(uow.session, "write_content", actor, uow.now, position=drafters_of(document))
     ensure_plan_in_progress(document)
@@ -135,7 +140,7 @@ def writable_share(
 def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
     """Open the working copy of a plan for writing. This raises the same errors as `writable`.
 
-    On exit, the changes are saved to the draft. If the last edition is sealed, that starts a new edition.
+    On exit, the changes are saved to the draft. If the last edition was submitted, that starts a new edition.
     """
     copy = WorkingCopy(uow, writable(uow, plan_key, lock=True))
     yield copy
@@ -171,7 +176,9 @@ class WorkingCopy:
         self._newly_named: set[str] = set()
         self._cuts = BudgetCuts()
         self.offer_removals = OfferRemovalTracker()
+        # Callers set this to log their changes as imported rather than as manual edits.
         self.by_list = False
+        # An annual action plan cannot change the goals and issues that it copied from its development plan.
         self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
 
     def content(self) -> Content:
@@ -234,7 +241,10 @@ class WorkingCopy:
         self._record_change(row, ChangeAction.ADDED, new=entry_of(row))
 
     def change(self, uid: str, body: Body, *, seen: bool = True) -> None:
-        """Replace the body of an object. An identical body changes nothing."""
+        """Replace an object's body, and record whether it now counts as reviewed.
+
+        An identical body changes nothing.
+        """
         row = self._get_editable_row(uid)
         if body.kind != row.kind:
             raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")

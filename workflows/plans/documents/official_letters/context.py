@@ -71,6 +71,7 @@ class LetterContext:
     # Identifies the completion of the task and the correction of its decision. Empty for a draft.
     mark: str = ""
     decision: Decision | None = None
+    # The office's registry added the number after the signature.
     is_numbered_later: bool = False
 
     @property
@@ -85,7 +86,7 @@ class LetterContext:
 
     @property
     def takes_seal(self) -> bool:
-        """Whether the letter's PDF gets the office seal."""
+        """Whether the letter's PDF gets the office seal, which is the installation's digital signature."""
         return self.is_signed_online and self.kind not in INVITATION_ATTACHMENTS
 
     @property

@@ -1,4 +1,9 @@
-"""Collects the facts for letters about resolutions: the agenda, the slip and the follow-up letters."""
+"""Collects the facts for letters about a committee's resolution on a plan.
+
+These are the agenda, the slip that reports the resolution, and the follow-up letters. The Thai keys are the field names
+that letter layouts use, such as มติ (resolution), ครั้งที่ (meeting number), วันประชุม (meeting date), ข้อสังเกต
+(remarks) and วันรับฟัง (consultation date). `BLANK` is a dotted line to fill in by hand.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +48,7 @@ _CABINET_OUTCOME_LABELS: Final = {
     DecisionOutcome.APPROVE: "อนุมัติ",
     DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
 }
+# the head of the national planning agency
 _NATIONAL_RECIPIENT: Final = "เลขาธิการสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
 
 
@@ -141,6 +147,7 @@ def submission_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     if FileRole.MINUTES in names and fields["วันรับฟัง"]:
         names[FileRole.MINUTES] = "รายงานการประชุมปรึกษาหารือ"
     enclosures = list(names.values())
+    # If there is a resolution, its slip is enclosed too.
     if "มติ" in fields:
         committee = "ก.บ.ก." if document.level == PlanLevel.CLUSTER else "ก.บ.จ."
         enclosures.append(f"ใบแจ้งมติ {committee}")
@@ -181,6 +188,7 @@ def _decision_fields(decision: Decision) -> dict[str, str]:
     default_label = (_CABINET_OUTCOME_LABELS if decision.body == DecisionBody.CABINET else OUTCOME_LABELS).get(
         decision.outcome, BLANK
     )
+    # `word` is the body's own wording of its outcome, if one was recorded.
     return {**meeting_fields, "มติ": decision.word or default_label, "เหตุผล": decision.comment}
 
 
@@ -205,6 +213,7 @@ def _last_consultation_date(read: UnitOfWork, context: LetterContext) -> str:
 
 def remark_answer_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     """Return the fields of a letter that answers remarks, and a row for each remark with its answer."""
+    # In the task's form, `how` is the kind of answer and `proof` is its explanation.
     answers = {
         number(row, "id"): row
         for row in rows(context.form_values.get("remark_answers"))

@@ -1,4 +1,8 @@
-"""Collects the facts of a letter from its task's form values and from the records of that time."""
+"""Collects the facts of an official letter from its task's form values and the records of that time.
+
+The Thai keys are the field names that letter layouts use. A circular is a letter to many recipients, such as the one
+that announces a cycle's criteria. `BLANK` is a dotted line to fill in by hand.
+"""
 
 from __future__ import annotations
 
@@ -61,8 +65,9 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _MAX_ROWS: Final = 5_000
+# The national planning agency.
 _NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
-_MINISTRY: Final = "กระทรวงมหาดไทย"  # This ministry forwards circulars to the provinces under its own numbers.
+_MINISTRY: Final = "กระทรวงมหาดไทย"  # The Ministry of Interior (มท) forwards circulars under its own numbers.
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
@@ -82,6 +87,7 @@ def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, s
     head_role = DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD
     head_position = f"{head_role}@{document.unit}"
     signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
+    # The ID 0 marks the default letterhead, which is not stored.
     prefix = letterhead.prefix if letterhead.id == 0 else letterhead_of(session, document, context.at).prefix
     circular_date = f" ลงวันที่ {format_date_or_blank(cycle.circular_date)}" if cycle.circular_date else ""
     circular_issuer = ""
@@ -155,6 +161,7 @@ def format_letter_number(typed: str, prefix: str, *, is_circular: bool) -> str:
 
 def signatory(read: UnitOfWork, position: str, letterhead: Letterhead, at: dt.datetime) -> tuple[str, str]:
     """Return who signs on paper: the person on the letterhead, or else the holder of a position."""
+    # A holder with an `order` is only a substitute.
     holder = next((candidate for candidate in holders_of(read.session, position, at) if candidate.order is None), None)
     name = letterhead.signer or (signature_lines(read, holder.actor, at)[0] if holder else BLANK)
     return name, letterhead.post or position_title(read.session, position)
@@ -168,7 +175,7 @@ def code_on_letters(session: Session, edition: Edition) -> str:
 
 
 def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
-    """Return the edition's number and, once it is sealed, its verification code and project totals."""
+    """Return the edition's number and, once it is submitted, its verification code and project totals."""
     edition_number = edition_of(read, context)
     edition = find_edition(read.session, context.document, edition_number) if edition_number else None
     if edition is None or edition.state == EditionState.DRAFT:
@@ -187,6 +194,7 @@ def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
 
 
 def _data_request_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
+    """Return the due date, the requested data and the recipients of a letter that asks agencies for data."""
     session = read.session
     unit = context.document.unit
     conditions = (

@@ -29,6 +29,7 @@ from workflows.plans.states import PlanLevel
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# `owner` is the office responsible for the letters, and `post` is the signer's title.
 TEXT_FIELDS: Final = ("address", "prefix", "owner", "contact", "signer", "post")
 MAX_EMBLEM_BYTES: Final = 500 * 1024
 _ALLOWED_PIXELS: Final = range(1, 4_001)

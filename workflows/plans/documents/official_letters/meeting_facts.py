@@ -1,4 +1,8 @@
-"""Collects the facts for a consultation's invitation, agenda, minutes and answers to opinions."""
+"""Collects the facts for a consultation's invitation, agenda, minutes and answers to opinions.
+
+The Thai keys are the field names that letter layouts use. `BLANK` is a dotted line to fill in by hand, and `STAFF`
+masks personal data in text that staff read.
+"""
 
 from __future__ import annotations
 
@@ -175,12 +179,12 @@ def opinion_answer_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndR
     consultation, meeting_fields = _load_consultation(read, context)
     answers = {number(row, "id"): row for row in rows(context.form_values.get("answers"))}
 
-    def opinion_row(one: Opinion) -> FieldValues:
-        answer = answers.get(one.id) or {"disposition": one.disposition, "reason": one.reason}
+    def opinion_row(opinion: Opinion) -> FieldValues:
+        answer = answers.get(opinion.id) or {"disposition": opinion.disposition, "reason": opinion.reason}
         answer_fields = {"ผล": OUTCOME_LABELS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
         return {
-            "ชื่อ": _speaker_name(one.speaker, one.sector),
-            "ความเห็น": _format_opinion("", one.on_what, one.text),
+            "ชื่อ": _speaker_name(opinion.speaker, opinion.sector),
+            "ความเห็น": _format_opinion("", opinion.on_what, opinion.text),
             **answer_fields,
         }
 

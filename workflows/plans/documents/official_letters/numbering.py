@@ -40,6 +40,7 @@ def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previo
         return
     details = {"plan": document.plan_key, "of_task": task.id, "number": number}
     uow.history.attest(task.instance_id, LETTER_NUMBERED, details, element_id=None)
+    # Make the task and the letter searchable by the new number.
     find_task_by(session, task.id, number)
     queue_record(session, "letter", document.id)
     if letter.kind is LetterKind.INVITATION:

@@ -2,6 +2,9 @@
 
 The hashes of stored letters go into the audit log. Completing a task prints nothing, because the audit log already has
 the values from which a letter is printed later.
+
+A letter's `mark` identifies the task completion and decision behind it, so a stored print with another mark is
+outdated. A resolution slip reports a committee's decision. The office seal is a digital signature on the PDF.
 """
 
 from __future__ import annotations
@@ -193,7 +196,7 @@ def letters_of_task(
         mark=mark,
         is_numbered_later=NUMBERED_IN in completion.details,
     )
-    # The uploaded scan is the letter.
+    # If the task was done on paper, the uploaded scan is the letter. At most its attachments are generated.
     if previous_entry is not None and previous_entry.kind == RECORDED_FROM_PAPER:
         is_wet_signature = mapping(previous_entry.details.get("paper")).get("kind") == PaperRecordKind.WET_SIGNATURE
         letter = replace(letter, by=None)
@@ -232,6 +235,7 @@ def may_read_letter(reader: Reader, context: LetterContext) -> bool:
         return reader is Reader.OWN
     audience = LETTER_DEFINITIONS[context.kind].audience
     submitted_at = context.document.submitted_at
+    # Watchers are auditors and administrators. `Audience.ABOVE` means the regional and national reviewers.
     if reader is Reader.WATCHER or audience is Audience.ALL:
         return True
     is_for_reviewers = (

@@ -1,5 +1,8 @@
 """Turns a chapter's blocks into passages, each on a portrait or a landscape page.
 
+A passage is a paragraph or table of the printed book. `wide` means a landscape page, and `stays` keeps a paragraph on
+the same page as the next one.
+
 Each table gets an orientation, a text size and column widths. Digits are converted first, because Thai ones are wider.
 """
 
@@ -45,7 +48,7 @@ _FONT_SIZE: Final = re.compile(r'(?<= font-size=")\d+(?:\.\d+)?')
 _THAI_SCALE: Final = 0.88  # Thai digits are wider than those for which a chart's labels were placed
 _SVG_TEXT: Final = re.compile(r"(?<=>)[^<>]+(?=</(?:text|tspan)>)")
 
-_SEPARATOR: Final = " | "  # between the cells of a table in content schema 1
+_SEPARATOR: Final = " | "  # between the cells of a table that older content stores as lines of text
 _MAX_SHORT_LENGTH: Final = 200  # A paragraph of up to this many characters stays with the table below it.
 _MAX_STRANDED_PARAGRAPHS: Final = 4  # Up to this many short paragraphs do not get a portrait page of their own.
 _NOTE_PREFIXES: Final = ("หมายเหตุ", "ที่มา", "*")  # A paragraph that starts like this stays with the table above it.
@@ -200,7 +203,7 @@ def passages_of(
 
 
 def is_plain(block: Block) -> bool:
-    """Return whether a block uses only what PDF templates for content schema 1 can print."""
+    """Return whether a block is simple text, which is all that older PDF templates can print."""
     runs = tuple(Run(text=run.text, bold=run.bold, italic=run.italic) for run in block.runs)
     return block.kind in TEXT_KINDS and block == Block(id=block.id, kind=block.kind, runs=runs)
 

@@ -1,4 +1,4 @@
-"""Gives a whole book the digits of its template, including its generated parts and appendices."""
+"""Converts all digits of a book to Thai or Arabic ones, including its generated parts and appendices."""
 
 from __future__ import annotations
 

@@ -49,6 +49,7 @@ def _small_tables(book: Book) -> Iterator[str]:
 
 
 def _labels(passages: Sequence[Passage]) -> set[Label]:
+    """Return the labels, such as "table 3", of the captions. A caption's first two runs hold its label."""
     captions = (passage for passage in passages if isinstance(passage, Paragraph) and passage.role in CAPTION_LABELS)
     return {
         mention.label for caption in captions for mention in mentions_in(caption.runs[0].text + caption.runs[1].text)

@@ -1,4 +1,8 @@
-"""Assembles the plan book from a layout: written chapters, generated chapters and the appended forms."""
+"""Assembles the plan book from a layout: written chapters, generated chapters and the appended forms.
+
+A passage is a paragraph or table. A layout maps each key to its lines, each a list of parts, so `[0][0]` is a key's
+only value. Its texts have Thai `{fields}`, which a `FieldSubject` fills in.
+"""
 
 from __future__ import annotations
 
@@ -48,34 +52,34 @@ class _Chapter:
     written: Item[Section] | None = None
 
 
-def build_book(wording: ContentFormatter, layout: Layout, forms: Forms) -> Book:
+def build_book(formatter: ContentFormatter, layout: Layout, forms: Forms) -> Book:
     """Return the book of a plan whose forms are filled in."""
     page = layout[keys.BOOK]
-    plan = FieldSubject(wording)
+    plan = FieldSubject(formatter)
     imprint = forms.imprint
-    sections = [(section.uid, section.body.blocks) for section in _walk_sections(wording, None)]
-    chapters = _build_written_chapters(wording, None, number_book(sections))
+    sections = [(section.uid, section.body.blocks) for section in _walk_sections(formatter, None)]
+    chapters = _build_written_chapters(formatter, None, number_book(sections))
     written_chapters = list(_walk(chapters))
-    for part, name, host_name in _generated_parts(wording, page):
-        generated = _CHAPTER_BUILDERS[part](wording, layout)
+    for part, name, host_name in _generated_parts(formatter, page):
+        generated = _CHAPTER_BUILDERS[part](formatter, layout)
         if generated.passages or generated.parts:
             generated.name = fill_text(name, plan)
             host_prefix = fill_text(host_name, plan)
             host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
             (host.parts if host else chapters).append(generated)
-    if wording.style.sets_rich_books or not wording.style.sets_books:  # an older template cannot list captions
+    if formatter.style.sets_rich_books or not formatter.style.sets_books:  # an older template cannot list captions
         numbers = count(1)
         for chapter in _walk(chapters):
             if chapter.written is None:
-                chapter.passages = _with_captions(chapter, numbers, wording.style)
+                chapter.passages = _with_captions(chapter, numbers, formatter.style)
     sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
     appendices = [(title, sheets[sheet_kind]) for sheet_kind, title in page[keys.APPENDIX] if sheets[sheet_kind]]
     return Book(
         forms=forms,
-        title=wording.style.number(imprint.title),
+        title=formatter.style.number(imprint.title),
         cover=[
             *(line for (text,) in page[keys.COVER] for line in fill_text(text, plan).split("\n")),
-            wording.style.number(f"ฉบับที่ {imprint.edition}"),
+            formatter.style.number(f"ฉบับที่ {imprint.edition}"),
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
             *imprint.signature,
         ],
@@ -83,7 +87,7 @@ def build_book(wording: ContentFormatter, layout: Layout, forms: Forms) -> Book:
         passages=without_stranded_lines(_flatten_chapters(chapters, page, plan, ())),
         is_plain=all(is_plain(block) for _uid, blocks in sections for block in blocks),
         appendices=[
-            Appendix(fill_text(title, FieldSubject(wording, number=letter)), appendix_sheets)
+            Appendix(fill_text(title, FieldSubject(formatter, number=letter)), appendix_sheets)
             for letter, (title, appendix_sheets) in zip(_APPENDIX_LETTERS, appendices, strict=False)
         ],
     )
@@ -100,29 +104,29 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
 
 
-def _generated_parts(wording: ContentFormatter, page: keys.Section) -> list[Sequence[str]]:
+def _generated_parts(formatter: ContentFormatter, page: keys.Section) -> list[Sequence[str]]:
     """Return the layout's generated parts, plus the table of links if the plan has a chapter for it."""
     parts = list(page[keys.PART])
-    if links_chapter(wording.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
+    if links_chapter(formatter.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
         parts += [part for part in parse_layout(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
     return parts
 
 
-def _walk_sections(wording: ContentFormatter, parent: str | None) -> Iterator[Item[Section]]:
-    for section in wording.content.parts(parent, Section):
+def _walk_sections(formatter: ContentFormatter, parent: str | None) -> Iterator[Item[Section]]:
+    for section in formatter.content.parts(parent, Section):
         yield section
-        yield from _walk_sections(wording, section.uid)
+        yield from _walk_sections(formatter, section.uid)
 
 
-def _build_written_chapters(wording: ContentFormatter, parent: str | None, numbers: BookNumbering) -> list[_Chapter]:
+def _build_written_chapters(formatter: ContentFormatter, parent: str | None, numbers: BookNumbering) -> list[_Chapter]:
     return [
         _Chapter(
             _TYPED_NUMBER.sub("", section.body.name),
-            passages_of(section.body.blocks, wording.style, numbers, section.uid),
-            _build_written_chapters(wording, section.uid, numbers),
+            passages_of(section.body.blocks, formatter.style, numbers, section.uid),
+            _build_written_chapters(formatter, section.uid, numbers),
             written=section,
         )
-        for section in wording.content.parts(parent, Section)
+        for section in formatter.content.parts(parent, Section)
     ]
 
 
@@ -174,40 +178,44 @@ def _plain_paragraphs(texts: Iterable[str]) -> list[Passage]:
     return [Paragraph([Run(text=text)]) for text in texts if text.strip()]
 
 
-def _needs_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
-    rows = numbered_subjects(wording, wording.content.every(Need))
-    table = build_table(layout[keys.BOOK_NEEDS], FieldSubject(wording), rows).fitted(wide=False)
+def _needs_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
+    rows = numbered_subjects(formatter, formatter.content.every(Need))
+    table = build_table(layout[keys.BOOK_NEEDS], FieldSubject(formatter), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _links_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
-    links = [(item, link) for item in linked_items(wording.content) for link in item.body.alignments]
+def _links_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
+    links = [(item, link) for item in linked_items(formatter.content) for link in item.body.alignments]
     rows = [
         FieldSubject(
-            wording, " ".join(label_of(wording.content, item).split()), wording.style.number(row), item=item, link=link
+            formatter,
+            " ".join(label_of(formatter.content, item).split()),
+            formatter.style.number(row),
+            item=item,
+            link=link,
         )
         for row, (item, link) in enumerate(links, 1)
     ]
-    table = build_table(layout[keys.BOOK_LINKS], FieldSubject(wording), rows).fitted(wide=False)
+    table = build_table(layout[keys.BOOK_LINKS], FieldSubject(formatter), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
-def _targets_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+def _targets_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
     return _chapter_with_subchapters(
-        layout, layout[keys.BOOK_TARGETS], numbered_subjects(wording, wording.content.every(Target))
+        layout, layout[keys.BOOK_TARGETS], numbered_subjects(formatter, formatter.content.every(Target))
     )
 
 
-def _issues_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+def _issues_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
     """Return the chapter of issues. It also lists the projects without an issue, so that the totals add up."""
-    issues = group_projects_by_issue(wording, layout)
+    issues = group_projects_by_issue(formatter, layout)
     chapter = _chapter_with_subchapters(
         layout, layout[keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid]
     )
     others = [project for issue, projects in issues if not issue.item.uid for project in projects]
     if chapter.parts and others:
-        rest = FieldSubject(wording, projects=[project.item for project in others])
-        names = numbered_list([[Run(text=project.name)] for project in others], wording.style)
+        rest = FieldSubject(formatter, projects=[project.item for project in others])
+        names = numbered_list([[Run(text=project.name)] for project in others], formatter.style)
         total = _plain_paragraphs(
             [fill_text_or_dash(_OTHER_PROJECTS_TEXT, rest).replace("\n", " "), *unreadable_amount_notes(rest)]
         )
@@ -247,21 +255,22 @@ def _chapter_with_subchapters(
     return _Chapter("", [], parts)
 
 
-def _data_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
-    return _Chapter("", list(_indicator_passages(wording, layout, wording.content.parts(None, Indicator))))
+def _data_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
+    return _Chapter("", list(_indicator_passages(formatter, layout, formatter.content.parts(None, Indicator))))
 
 
-def _indicator_passages(wording: ContentFormatter, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
+def _indicator_passages(formatter: ContentFormatter, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
     """Yield the tables of the indicators' targets, followed by the tables of their actual values.
 
-    An indicator that has only actual values appears only in the latter. Development data needs no targets. Such
-    indicators come first, in a table without years, unless their actual values already show everything about them.
+    An indicator that has only actual values appears only in the latter. Top-level indicators are background statistics
+    and need no targets. They come first, in a table without years, unless their actual values already show everything
+    about them.
     """
     without_targets: list[Item[Body]] = []
     with_targets: list[Item[Body]] = []
     with_actuals: list[Item[Body]] = []
     all_actual_years: set[int] = set()
-    years = wording.content.frame.years
+    years = formatter.content.frame.years
     for indicator in items:
         body = indicator.body
         if not isinstance(body, Indicator):
@@ -278,7 +287,7 @@ def _indicator_passages(wording: ContentFormatter, layout: Layout, items: Sequen
     if without_targets:
         first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
         columns = {keys.COLUMN: [first, *(column for column in others if not is_yearly(column[0]))]}
-        yield build_table(columns, FieldSubject(wording), numbered_subjects(wording, without_targets)).fitted(
+        yield build_table(columns, FieldSubject(formatter), numbered_subjects(formatter, without_targets)).fitted(
             wide=False
         )
     for name, indicators, table_years in (
@@ -286,8 +295,8 @@ def _indicator_passages(wording: ContentFormatter, layout: Layout, items: Sequen
         (keys.BOOK_RESULTS, with_actuals, sorted(all_actual_years)),
     ):
         if indicators:
-            yield from (heading(fill_text(title, FieldSubject(wording))) for (title,) in layout[name][keys.TITLE])
-            yield from _tables_by_years(layout[name], numbered_subjects(wording, indicators), table_years)
+            yield from (heading(fill_text(title, FieldSubject(formatter))) for (title,) in layout[name][keys.TITLE])
+            yield from _tables_by_years(layout[name], numbered_subjects(formatter, indicators), table_years)
     yield from (
         Paragraph([Run(text=text)], role="source") for indicator in items if (text := _baseline_source(indicator.body))
     )
@@ -322,20 +331,20 @@ def _tables_by_years(section: keys.Section, rows: Sequence[FieldSubject], years:
     return tables
 
 
-def _projects_chapter(wording: ContentFormatter, layout: Layout) -> _Chapter:
+def _projects_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
     """Return the chapter that lists the projects by set, with the numbers of their briefs.
 
     Sets without projects are named at the end.
     """
-    rows = [project for _issue, projects in group_projects_by_issue(wording, layout) for project in projects]
-    rows.sort(key=lambda project: wording.content.places.get(project.item.parent or "", 0))
-    whole = FieldSubject(wording, projects=[project.item for project in rows])
+    rows = [project for _issue, projects in group_projects_by_issue(formatter, layout) for project in projects]
+    rows.sort(key=lambda project: formatter.content.places.get(project.item.parent or "", 0))
+    whole = FieldSubject(formatter, projects=[project.item for project in rows])
     table = build_table(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
     used_set_uids = {project.item.parent for project in rows}
     notes = [fill_text(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
     empty_set_lines = (
         " ".join([project_set.body.name, *notes])
-        for project_set in wording.content.every(ProjectSet)
+        for project_set in formatter.content.every(ProjectSet)
         if project_set.uid not in used_set_uids
     )
     return _Chapter(

@@ -37,6 +37,7 @@ def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator
         elif item.label:
             if item.numbers:
                 formats = (*formats[:depth], *[block.number_format] * (depth + 1))[: depth + 1]
+            # Every digit is measured as the same Thai digit, so that labels of equal length line up.
             hanging = max(step, round(text_width(re.sub(r"\d", "๓", item.label))) + _LABEL_GAP)
             indents[depth] = min(indents.get(depth - 1, margin + step * depth), _MAX_INDENT) + hanging
             position = ListPosition(depth, pattern_of(block), item.numbers, formats if item.numbers else ())
@@ -68,6 +69,7 @@ def picture_of(block: Block, available_width: float, *, wide: bool) -> Paragraph
         width = min(available_width, svg_width * _POINTS_PER_PIXEL)
     scale = min(width / picture.width, _MAX_PICTURE_HEIGHT[wide] / picture.height)
     picture = replace(picture, width=picture.width * scale, height=picture.height * scale)
+    # `stays` keeps the picture on the same page as its caption or source.
     return Paragraph((), picture=picture, stays=bool(block.caption or block.source))
 
 

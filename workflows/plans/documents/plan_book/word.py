@@ -1,4 +1,8 @@
-"""Writes the plan book as a Word file, with Word's heading styles and an updatable table of contents."""
+"""Writes the plan book as a Word file, with Word's heading styles and an updatable table of contents.
+
+A passage's `mark` and `live` become bookmarks, by which a later import of the edited file recognises chapters and
+generated content. `wide` means landscape, and a text size of 0 leaves the size to the paragraph's style.
+"""
 
 from __future__ import annotations
 

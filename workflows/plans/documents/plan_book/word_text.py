@@ -80,6 +80,7 @@ class WordLists:
     def __init__(self) -> None:
         self._lists: list[_ListDefinition] = []
         self._bullets: dict[str, _ListDefinition] = {}
+        # the current numbered list, by whether it is in a table cell
         self._latest: dict[bool, _ListDefinition] = {}
 
     def add(self, item: ListPosition, *, in_cell: bool) -> str:

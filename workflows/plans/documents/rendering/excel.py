@@ -1,6 +1,7 @@
 """Writes the summary form as an Excel workbook, with one worksheet for each part.
 
-Numbers are stored as numbers, and text is never interpreted as a formula.
+Numbers are stored as numbers, and text is never interpreted as a formula. A cell's `across` and `down` are its column
+and row spans, and `wide` means landscape.
 """
 
 from __future__ import annotations
@@ -75,6 +76,7 @@ class _SheetWriter:
         for line in (*sheet.notes, *forms.foot):
             self._write_line(Cell(line))
         if forms.has_qr:
+            # Row heights are in points, and a pixel is 0.75 points.
             page.row_dimensions[1].height = max(page.row_dimensions[1].height, _QR_SIZE * 0.75)
             page.add_image(_picture(qr_code(forms.imprint.address)), "A1")
 
@@ -86,6 +88,7 @@ class _SheetWriter:
         page.page_setup.paperSize = 9  # A4
         page.page_setup.fitToHeight = 0
         page.sheet_properties.pageSetUpPr.fitToPage = True
+        # Margins are in inches.
         margins = page.page_margins
         margins.left = margins.right = 0.47 if sheet.wide else 0.79
         margins.top = 0.7

@@ -1,4 +1,8 @@
-"""Defines the fields that a layout may use in braces, and fills them into texts."""
+"""Defines the fields that a layout of the official forms may use in braces, and fills them into texts.
+
+Administrators write layouts, so the field names are Thai. Each table below maps the names that are allowed in one
+context, such as a project's row, to the functions that give their values.
+"""
 
 from __future__ import annotations
 
@@ -58,10 +62,10 @@ def _linked_names_field(kind: Kind) -> Callable[[FieldSubject], str]:
 
 
 def _issue_labels(subject: FieldSubject) -> str:
-    wording = subject.words
-    labels = (label_of(wording.content, issue) for issue in wording.served(subject.item, Kind.ISSUE))
+    formatter = subject.words
+    labels = (label_of(formatter.content, issue) for issue in formatter.served(subject.item, Kind.ISSUE))
     return join_distinct(
-        re.sub(r"^\d+(?=\. )", lambda match: wording.style.number(match[0]), label) for label in labels
+        re.sub(r"^\d+(?=\. )", lambda match: formatter.style.number(match[0]), label) for label in labels
     )
 
 
@@ -77,9 +81,13 @@ def _child_names_field(kind: type[Body]) -> Callable[[FieldSubject], str]:
 
 
 PLAN: Final[Fields] = {
+    # the prefix of the form's name, for a province or a cluster
     "จ": lambda subject: subject.words.letter,
+    # the word "province" or "cluster"
     "จังหวัด": lambda subject: subject.words.area,
+    # the name of the province or cluster
     "เจ้าของแผน": lambda subject: subject.words.unit,
+    # the plan's range of years
     "ช่วงปี": lambda subject: subject.words.span,
     "ปีงบประมาณ": lambda subject: subject.words.style.year(subject.words.content.frame.fiscal_year),
     "ฉบับแผนชาติ": lambda subject: subject.words.national_plan,
@@ -119,8 +127,10 @@ PROJECT: Final[Fields] = GROUP | {
     "แผนงานย่อย": lambda subject: join_distinct(sub for _main, sub in subject.words.programmes(subject.item)),
     "เป้าหมายระยะยาว": lambda subject: join_distinct(subject.words.long_targets(subject.item), ", "),
     "ชุดโครงการ": lambda subject: name_of(subject.words.content.above(subject.item) or ""),
+    # the indicators of the project's issues, and the project's own
     "ตัวชี้วัดของประเด็น": lambda subject: subject.words.measures_of_issues(subject.item),
     "ตัวชี้วัด": lambda subject: subject.words.measures(subject.item),
+    # links to the national strategy, the national development plan and the regional targets
     "ยุทธศาสตร์": lambda subject: subject.words.aligned(subject.item, ""),
     "แผนชาติ": lambda subject: subject.words.aligned(subject.item, "nesd"),
     "เป้าหมายภาค": lambda subject: subject.words.aligned(subject.item, "region"),
@@ -172,6 +182,7 @@ _ALL_FIELDS: Final[Fields] = (
 )
 _SUMMED_FIELDS: Final = frozenset(f"{{{name}}}" for name in SUMS | MONEY_OF_YEAR)
 _FIGURES: Final = _SUMMED_FIELDS | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
+# Numbers, units of measure and the codes of linked goals are centred.
 _CENTRED: Final = frozenset({"{ลำดับ}", "{ความเร่งด่วน}", "{หน่วยวัด}", "{ยุทธศาสตร์}", "{แผนชาติ}", "{เป้าหมายภาค}"})
 
 

@@ -50,8 +50,9 @@ class Table:
     rows: Sequence[Row]
     scale: float = 1  # the size of its text
     repeats: bool = True  # false if the head is too tall, or merged with the rows below it
+    # empty for portrait; otherwise who decided: the author or the layout
     landscape: Literal["", "chosen", "automatic"] = ""
-    live: str = ""  # the bookmark of the live block that it belongs to
+    live: str = ""  # the bookmark of the block, if the table was generated from data
 
     def fitted(self, *, wide: bool, slack: float = 1) -> Table:
         """Widen the columns whose numbers would not fit. If that is not enough, all text gets one smaller size.
@@ -103,9 +104,11 @@ class Sheet:
     form: str  # The form's designation, such as แบบ จ.๑.
     name: str  # The name in a file's outline, or on a worksheet's tab.
     title: Sequence[str]
+    # pairs of a label and a text, above the tables
     lines: Sequence[tuple[str, str]]
     tables: Sequence[Table]
     notes: Sequence[str]  # below the tables
+    # landscape
     wide: bool
     # For the PDF: the texts of the lines and then the notes, marked like `Cell.words`.
     words: Sequence[str] = ()
@@ -119,16 +122,17 @@ class Imprint:
     unit: str
     edition: int
     day: dt.date
-    code: str = ""  # the start of the hash of sealed content; a working copy has none
+    code: str = ""  # the verification code of a submitted edition; a draft has none
     address: str = ""  # The URL of the verification page.
     signature: tuple[str, ...] = ()  # the lines on the cover of a book that was signed online
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Forms:
-    """Both forms of a plan."""
+    """Both official forms of a plan: the summary and the project briefs."""
 
     imprint: Imprint
+    # the lines of the page footer
     foot: Sequence[str]
     summary: Sequence[Sheet]
     briefs: Sequence[Sheet]

@@ -17,12 +17,14 @@ from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.rendering import fields
 from workflows.plans.documents.rendering.style import shipped_book
 
+# The Thai names of a layout's sections: three kinds of page, then three kinds of table.
 OVERVIEW = "หน้าภาพรวม"
 ISSUE = "หน้าประเด็น"
 BRIEF = "หน้าโครงการ"
 INDICATORS = "ตัวชี้วัด"
 ISSUES = "ประเด็น"
 PROJECTS = "โครงการ"
+# The keys within those sections.
 FORM = "แบบ"
 PAPER = "กระดาษ"
 TITLE = "หัวเรื่อง"
@@ -34,7 +36,9 @@ GROUP = "กลุ่ม"
 TOTAL = "รวม"
 HEAD = "หัวตาราง"
 ROW = "แถว"
+# the value of `PAPER` for landscape
 WIDE: Final = "แนวนอน"
+# The sections for the plan book.
 BOOK = "เล่มแผน"
 BOOK_NEEDS = "ปัญหาในเล่ม"
 BOOK_TARGETS = "เป้าหมายในเล่ม"
@@ -43,6 +47,7 @@ BOOK_INDICATORS = "ตัวชี้วัดในเล่ม"
 BOOK_RESULTS = "ผลของตัวชี้วัดในเล่ม"
 BOOK_PROJECTS = "โครงการในเล่ม"
 BOOK_LINKS: Final = "ความเชื่อมโยงในเล่ม"
+# The keys within the book's sections.
 COVER = "ปก"
 CONTENTS = "สารบัญ"
 CHAPTER = "บท"
@@ -50,6 +55,7 @@ EMPTY = "บทว่าง"
 PART = "ส่วน"
 APPENDIX = "ภาคผนวก"
 LIST = "รายการ"
+# The forms that an appendix can hold.
 SUMMARY = "แบบสรุป"
 BRIEFS = "แบบโครงการ"
 

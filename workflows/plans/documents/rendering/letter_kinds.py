@@ -1,4 +1,8 @@
-"""Defines the kinds of letters and minutes, each with its process steps, readers and fields."""
+"""Defines the kinds of letters and minutes, each with its process steps, readers and fields.
+
+The Thai keys are the field names that a letter's layout may use in braces. The values are the examples that a sample
+letter shows.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +18,7 @@ FieldValues = Mapping[str, str | tuple[str, ...]]
 """The value of each field, which is a text or the items of a list."""
 
 PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", MEETING.process_id)
+# the step in which a committee decides whether to revise its plan
 REVIEWING: Final = "decide_review"
 
 
@@ -22,14 +27,18 @@ class LetterKind(StrEnum):
 
     DATA_REQUEST = "data-request"
     INVITATION = "invitation"
+    # the list of invitees
     INVITED = "invited"
     AGENDA = "agenda"
     MINUTES = "minutes"
+    # the answers to a consultation's opinions
     OPINIONS = "opinions"
     COMMITTEE_AGENDA = "committee-agenda"
     RESOLUTION = "resolution"
     SUBMISSION = "submission"
+    # the notice that a plan will not be revised
     UNCHANGED = "unchanged"
+    # the answers to a committee's remarks
     ANSWERS = "answers"
     ANNOUNCEMENT = "announcement"
     COMMITTEE_NOTICE = "committee-notice"  # these two belong to a meeting, not to a plan
@@ -59,6 +68,7 @@ class LetterDefinition:
     columns: FieldValues | None = None  # the fields of the rows of its table
 
 
+# The plan's province or cluster, title, fiscal year and committee.
 PLAN_FIELDS: Final[FieldValues] = {
     "เจ้าของแผน": "จังหวัดตัวอย่าง",
     "แผน": "แผนพัฒนาจังหวัดตัวอย่าง พ.ศ. 2571–2575",
@@ -66,6 +76,7 @@ PLAN_FIELDS: Final[FieldValues] = {
     "คณะกรรมการ": "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
 }
 """These fields always have a value, so they do not count when deciding whether a line is empty."""
+# The letter's number, date, letterhead and signers, the cycle's circular, and the edition with its totals.
 COMMON_FIELDS: Final[FieldValues] = {
     **PLAN_FIELDS,
     "เลขที่": "ตย 0017.2/123",
@@ -141,6 +152,7 @@ _INVITATION_FIELDS: Final[FieldValues] = {
     **_CHANNEL_FIELDS,
     "ผู้ประสานงาน": "ชื่อผู้ประสานงาน",
 }
+# The meeting's number and date, the resolution and its reason.
 _DECISION_FIELDS: Final[FieldValues] = {
     "ครั้งที่": "2/2569",
     "วันประชุม": "20 เมษายน 2569",
@@ -179,6 +191,7 @@ _DATA_REQUEST_FIELDS: Final[FieldValues] = {
     "หน่วยงานที่ขอข้อมูล": ("หน่วยงานตัวอย่าง",),
 }
 _NAME_COLUMNS: Final[FieldValues] = {"ลำดับ": "1", "ชื่อ": "หน่วยงานตัวอย่าง"}
+# An opinion or remark, with its outcome and the explanation.
 _ANSWER_COLUMNS: Final[FieldValues] = {
     **_NAME_COLUMNS,
     "ความเห็น": "ข้อความตัวอย่าง",

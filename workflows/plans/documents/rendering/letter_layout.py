@@ -54,6 +54,7 @@ _SHAPES: Final = {
     "หน้าใหม่": "page",
 }
 """Maps each layout key to its name in the PDF template."""
+# The kinds of block that have a label: the letterhead, a labelled line, a list and a signature.
 _LABELLED: Final = frozenset({"head", "line", "item", "sign"})
 _CONTINUATION: Final = "+"
 """Starts a line that continues the previous one, so that a sentence can be omitted on its own."""
@@ -75,6 +76,7 @@ class LetterFacts:
     is_draft: bool
     emblem: bytes = b""
     signed_on: dt.date | None = None  # only if it was signed in the system
+    # whether the PDF gets the office seal, which is a digital signature
     is_sealed: bool = False
 
 
@@ -82,6 +84,7 @@ class LetterFacts:
 class LetterBlock:
     """A filled-in line of the layout. The `label` is printed before or above the text."""
 
+    # the kind of block, which is a value of `_SHAPES`
     shape: str
     text: str
     label: str = ""
@@ -170,12 +173,14 @@ def build_letter(facts: LetterFacts, style: DocumentStyle) -> Letter:
             and following.shape in {"sign", "foot"}
         ):
             blocks[index] = replace(current, stays=True)  # A signature or footer must not be alone on a page.
+    # An empty code marks a draft, so any other text serves for a final letter.
     imprint = Imprint(title=name, unit="", edition=0, day=facts.day, code="" if facts.is_draft else facts.kind)
     return Letter(Forms(imprint=imprint, foot=[""], summary=[], briefs=[]), blocks, facts.emblem)
 
 
 def _add_signature_note(blocks: list[LetterBlock | Table], facts: LetterFacts, day: str, style: DocumentStyle) -> None:
     """State the signature and the seal. This is not part of the layout, so an office's own wording has it too."""
+    # the fields for the signer's name and title
     signer = [_fill_fields(field, facts.said, style) for field in ("{ผู้ลงนาม}", "{ตำแหน่ง}")]
     note = [f"ลงนามทางอิเล็กทรอนิกส์เมื่อวันที่ {day}", seal_note(is_sealed=facts.is_sealed)]
     has_signature = any(isinstance(block, LetterBlock) and block.shape == "sign" for block in blocks)

@@ -10,6 +10,7 @@ from workflows.core.thai import MONTHS
 from workflows.organization.geography import provinces
 from workflows.plans.content.diff.word_diff import split_into_tokens
 
+# a zero-width space
 EDGE: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
 _THAI_TEXT: Final = re.compile(f"{_THAI}+")
