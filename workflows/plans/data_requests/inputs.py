@@ -235,9 +235,9 @@ def add_addendum(
     addendum = _save_input(
         session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
     )
-    return addendum, {
-        "cluster_input": _input_variables(session, cluster, province, opens_task=True)
-    } if opens_task else None
+    if not opens_task:
+        return addendum, None
+    return addendum, {"cluster_input": _input_variables(session, cluster, province, opens_task=True)}
 
 
 def find_cluster(session: Session, province: Document) -> Document | None:
@@ -424,6 +424,5 @@ def _settle(
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     cluster_unit = session.get(CycleUnit, (cycle.id, cluster.unit))
-    return [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)] + external_members(
-        session, cycle, cluster
-    )
+    internal_members = [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)]
+    return internal_members + external_members(session, cycle, cluster)

@@ -162,8 +162,8 @@ class ProjectSearch:
 
     def total(self) -> ProjectTally:
         """Return the number of matching projects and their total amount."""
-        count = sum(group[2] for group in self._groups)
-        satang = sum(int(group[3]) for group in self._groups)
+        count = sum(group_count for _sha256, _areas, group_count, _satang in self._groups)
+        satang = sum(int(group_satang) for _sha256, _areas, _count, group_satang in self._groups)
         return ProjectTally(count, satang, self._unreadable_by_group.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:

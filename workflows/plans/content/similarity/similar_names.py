@@ -118,9 +118,8 @@ def _find_candidates(trigrams: set[bytes], bitmaps: Sequence[int]) -> list[int]:
 def _best_matches(trigrams: set[bytes], candidates: Iterable[tuple[str, T]]) -> list[T]:
     """Return the candidates whose names contain enough of the trigrams, the most similar first."""
     shares = [(len(trigrams & extract_trigrams(name)) / len(trigrams), project) for name, project in candidates]
-    return [project for share, project in sorted(shares, key=lambda pair: -pair[0]) if share >= _MIN_SIMILARITY][
-        :MAX_MATCHES
-    ]
+    best_first = sorted(shares, key=lambda pair: -pair[0])
+    return [project for share, project in best_first if share >= _MIN_SIMILARITY][:MAX_MATCHES]
 
 
 def _project_bitmap(_content: Content, project: Item[Project]) -> int:

@@ -52,9 +52,8 @@ class OfferRemovalTracker:
             return
         offers = uow.session.scalars(select(Offer).filter_by(document_id=cluster.id).order_by(Offer.id)).all()
         touched = {row.uid if row.kind == Kind.PROJECT else row.parent for row in self._rows}
-        for offer in {
-            (candidate.province, candidate.uid): candidate for candidate in offers if candidate.into
-        }.values():
+        latest_accepted = {(candidate.province, candidate.uid): candidate for candidate in offers if candidate.into}
+        for offer in latest_accepted.values():
             if offer.into in touched:
                 hashes = {
                     version.sha256

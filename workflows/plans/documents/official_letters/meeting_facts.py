@@ -83,9 +83,8 @@ def _load_consultation(read: UnitOfWork, context: LetterContext) -> tuple[Consul
     query = select(Consultation).where(Consultation.process_instance_id == int(context.task.instance_id))
     consultation = read.session.scalars(query.order_by(Consultation.id.desc()).limit(1)).one()
     held_on = day(context.form_values, "held_on") or consultation.held_on
-    as_planned = (
-        held_on == consultation.meeting_date and "began_at" not in context.form_values
-    )  # a start time left empty stays empty
+    # If the form asks for the start time and it was left empty, the planned time does not replace it.
+    as_planned = held_on == consultation.meeting_date and "began_at" not in context.form_values
     planned_time = read_invitation_details(read, context.task.instance_id).time if as_planned else None
     return consultation, {
         "ครั้งที่": f"{consultation.round}/{to_buddhist_year(held_on.year)}" if held_on else BLANK,

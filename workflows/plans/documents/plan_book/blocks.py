@@ -223,9 +223,8 @@ def without_stranded_lines(passages: Iterable[Passage]) -> list[Passage]:
                 above = arranged[index]
                 if not (isinstance(above, Paragraph) and (are_few or above.level or above.stays)):
                     break
-                if (
-                    passage.landscape == "chosen" and not 0 < above.level <= MAX_TOC_LEVEL
-                ):  # the author placed this break
+                # The author placed a "chosen" break, so only chapter headings move across it.
+                if passage.landscape == "chosen" and not 0 < above.level <= MAX_TOC_LEVEL:
                     break
                 arranged[index] = replace(above, landscape="automatic")
             page_start = len(arranged) + 1

@@ -230,9 +230,8 @@ def _check_column(parts: Sequence[str], line_number: int, *, is_first: bool) -> 
     The first column holds the labels of total and group rows.
     """
     heading, _width, text = parts
-    if fields.extract_field_names(text) & (
-        fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR
-    ).keys() and not fields.is_yearly(heading):
+    yearly_fields = fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR
+    if fields.extract_field_names(text) & yearly_fields.keys() and not fields.is_yearly(heading):
         raise NotPrinted(PrintProblem.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {text}", line_number)
     if is_first and fields.is_sum(text):
         raise NotPrinted(PrintProblem.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", line_number)
