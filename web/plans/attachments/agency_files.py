@@ -1,4 +1,8 @@
-"""Routes with which an agency attaches files to its data, and planners download them."""
+"""Routes with which an agency attaches files to its data, and planners download them.
+
+A province asks its government agencies for data for its plan. Each agency replies in a task, and its reply is a
+`DataReturn`.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ def attached_slots(read: Reading, task: Task) -> Contribution | None:
     if not returned:
         return None
     title = str(_("What the offices have sent"))
+    # In these tasks, the agencies' data is the main subject.
     is_subject = task.element_id in {"close_collection", "analysis"}
     panel_context = {"returned": returned, "sent": agency_uploads, "key": key, "is_subject": is_subject}
     return Contribution("plans/slots/sent_files.html", panel_context, title)
@@ -80,12 +85,14 @@ def attach(task_id: str) -> AnyResponse:
                 agency_files.attach(
                     uow.session, data_return, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now
                 )
+            # Move the files into the store, last in the transaction.
             incoming.keep()
 
         try:
             transact(store_files)
         except FileRefused as refused:
             return _respond(task_id, errors=[describe_file_refusal(refused, "")])
+        # The transaction is committed, so the files must not be cleaned up.
         incoming.stay()
     confirmation = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(uploads))
     return _respond(task_id, confirmation=confirmation)
@@ -143,10 +150,12 @@ def _respond(task_id: str, *, confirmation: str = "", errors: Sequence[str] = ()
     """Render only the file list for htmx, which preserves the task form's input. Otherwise redirect."""
     if not request.headers.get("HX-Request"):
         for message in filter(None, (confirmation, *errors)):
+            # The category "due" is styled as a warning, and "done" as a success.
             flash(message, "due" if errors else "done")
         return redirect(url_for("tasks.show", task_id=task_id), code=303)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
+        # "told" is the success message and "wrong" the error text.
         context = {
             **_context(read, task, _editable_data_return(read, task)),
             "told": confirmation,

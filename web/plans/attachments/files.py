@@ -1,4 +1,9 @@
-"""Routes that upload, download and remove the files of a plan."""
+"""Routes that upload, download and remove the files of a plan.
+
+A file belongs to an edition (a version of the plan) or to the plan as a whole. Only a draft edition can change.
+Partners are outside organisations that may read some files. The flash category "due" is a warning, and "done" a
+success.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +75,7 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     with reading() as read:
         document = visible_document(read, current_user, key)
         _ensure_may_draft(document)
-        is_answering_body = is_answering(read.session, document)
+        is_answering_review = is_answering(read.session, document)
         upload_options = UploadOptions.from_form()
         uploads = sent_files()
         old_file = read.session.get(PlanFile, upload_options.replaces) if upload_options.replaces is not None else None
@@ -83,7 +88,8 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     if problems or upload_options.role is None:
         return _upload_error_response(key, upload_options, problems)
     role = replacement_role or upload_options.role
-    for_whole_plan = upload_options.whole_plan or (is_answering_body and upload_options.accompanies_answer)
+    # An answer to a postponement or rejection needs no new edition, so its files go to the plan as a whole.
+    for_whole_plan = upload_options.whole_plan or (is_answering_review and upload_options.accompanies_answer)
     with receiving(composition().files, uploads, role) as incoming:
         if incoming.problems:
             return _upload_error_response(
@@ -109,6 +115,7 @@ def upload(cycle: str, unit: str) -> AnyResponse:
                 )
                 for name, file in incoming.files
             ]
+            # Move the files into the store, last in the transaction.
             incoming.keep()
             return uploaded, destination.name
 
@@ -124,7 +131,9 @@ def upload(cycle: str, unit: str) -> AnyResponse:
             return _upload_error_response(
                 key, upload_options, [UploadProblem("upload-file", describe_file_refusal(refused, ""))]
             )
+        # The transaction is committed, so the files must not be cleaned up.
         incoming.stay()
+        # A plan book may be published, so it is checked for personal data in the background.
         if role is FileRole.PLAN and composition().settings.public_site:
             for _name, file in incoming.files:
                 start_check(file.stored)
@@ -254,18 +263,19 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         message = f"{message} {describe_partner_access(view.page, uploaded[-1].file_id)}"
-        still_open = describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)
+        copies_warning = describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)
+        # Set if the plan is in national review, which does not see a new draft.
         submitted = view.at_the_centre
     if not request.headers.get("HX-Request"):
         if submitted is not None and edition is not None:
             flash(f"{submitted.fact} {message}", "due")
         else:
             flash(message, "done")
-        if still_open:
-            flash(still_open, "due")
+        if copies_warning:
+            flash(copies_warning, "due")
         return redirect(_return_url(key, edition), code=303)
     with reading() as read:
-        response = make_response(_render_documents(key, message=message, still_open=still_open))
+        response = make_response(_render_documents(key, message=message, still_open=copies_warning))
         labels = dict(edition_choices(read.session, key))
     if edition is not None:
         added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}

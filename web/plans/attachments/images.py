@@ -35,7 +35,10 @@ def send_image(sha256: str, cache_control: str) -> Response:
 
 
 def send_archive(content: bytes, name: str) -> Response:
-    """Return a content file with its images and evidence, named by hash, as ZIP; raises SealBroken for damage."""
+    """Return a ZIP of a content file with its images and evidence, which are named by hash.
+
+    `SealBroken` is raised if a stored file does not match its hash.
+    """
     files = evidence_files(from_file(content))
     evidence = {
         sha256: f"evidence/{sha256}{KIND_OF_TYPE[evidence_file.media_type].ending}"

@@ -1,4 +1,7 @@
-"""Alerts the administrators when a request finds sealed content that does not match its hash."""
+"""Alerts the administrators when a request finds a broken seal.
+
+A seal is broken if the content of a submitted, read-only edition no longer matches its hash.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Warns the person who decides on a publication of personal data in its books, without blocking it."""
+"""Warns the person who decides on publishing a plan if its books may contain personal data.
+
+A book is the uploaded document of the whole plan. The warning does not block the publication.
+"""
 
 from __future__ import annotations
 

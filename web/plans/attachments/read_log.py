@@ -22,7 +22,7 @@ READINGS_PER_PAGE: Final = 50
 @readers.get("/<cycle>/<unit>/files/readers")
 @signed_in
 def index(cycle: str, unit: str) -> str:
-    """List who read which file when, and in which capacity."""
+    """List who read which file when, and in which position (capacity)."""
     before = int_cursor("before")
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))

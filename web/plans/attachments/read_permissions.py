@@ -80,5 +80,5 @@ def readable_among(
 
 def _reader(document: Document, *, of_edition: bool) -> Reader:
     if of_edition and are_drafts_hidden_from(current_user, document):
-        return Reader.WATCHER  # A watcher reads everything that was submitted.
+        return Reader.WATCHER  # Like an auditor, this user reads only what was submitted.
     return reader_of(current_user.actor.capacity, document)

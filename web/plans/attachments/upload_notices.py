@@ -1,4 +1,8 @@
-"""Builds the messages after an upload about who can read the file and any earlier copy of it."""
+"""Builds the messages after an upload about who can read the file and any earlier copy of it.
+
+Partners are outside organisations with limited access to a plan. `FileView.partners` says from when they can read a
+file.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Withholding a sealed file from partners, and letting them read it again."""
+"""The route that withholds a submitted file from partners, or lets them read it again.
+
+Partners are outside organisations with limited access to a plan. A submitted file cannot be removed.
+"""
 
 from __future__ import annotations
 

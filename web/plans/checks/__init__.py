@@ -1,4 +1,8 @@
-"""Shows a plan's content findings next to fields, before submission and to reviewers, who can pin remarks."""
+"""Shows a plan's content findings next to fields, before submission and to reviewers, who can pin remarks.
+
+A finding is a problem that an automatic check found. The modules are imported because they register routes and template
+helpers.
+"""
 
 from __future__ import annotations
 

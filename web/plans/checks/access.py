@@ -1,4 +1,8 @@
-"""This package's rows of the access table, which state the response that each user gets on each route."""
+"""This package's rows of the access table, which state the response that each user gets on each route.
+
+`written_lines` allows only the listed users for each example plan, and `ends` is their response on a finished plan.
+`ExpectedResponse.CHECKED` means that access is allowed but the input is invalid, and `UNKNOWN` means "not found".
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The form that links a part of the plan to regional and national targets."""
+"""The form that links a part of the plan to regional and national targets.
+
+The targets are nodes of reference trees, and a link is an `Alignment`. The rating and the reason apply to the selected
+links, and are not prefilled from stored values.
+"""
 
 from __future__ import annotations
 

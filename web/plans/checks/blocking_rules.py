@@ -1,4 +1,7 @@
-"""The page on which administrators say which finding blocks which step."""
+"""The page on which administrators choose which findings block which step.
+
+A finding is a problem that an automatic check found in a plan, and `Gap` lists its kinds.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +40,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
 _ACTION: Final = "findings"
 _STEPS: Final = {"/".join(step): step for step in STEPS}
 
+# Register the labels that a second administrator sees when approving a change.
 value_kind("findings", lambda _read, code: GAPS[Gap(code)])
 value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
 
@@ -62,6 +66,7 @@ def save_rules() -> Response | tuple[str, int]:
     try:
         changed = submit_change(command)
     except RuleChanged:
+        # The category "late" is styled as an error.
         flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
         return _page(chosen_demands, reason=reason), 409
     saved = _("Saved. It applies to every edition that is submitted from now on.")
@@ -70,6 +75,7 @@ def save_rules() -> Response | tuple[str, int]:
 
 
 def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
+    """Build the command from a form, in which "ask:GAP" is the new level and "was:GAP" the one shown."""
     step_changes: list[RuleChange] = []
     for gap in Gap:
         after = form.get(f"ask:{gap}", "")
@@ -89,6 +95,7 @@ def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> Chang
 
 @converts("findings.save_rules")
 def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeBlockingFindings:
+    """Rebuild the command of an approval request that was stored as form fields."""
     return _command(read, _step(stored_form.fields), stored_form.fields)
 
 

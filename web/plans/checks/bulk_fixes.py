@@ -1,4 +1,8 @@
-"""The page on which writers fix all findings of one cause in a table, with its labels and error messages."""
+"""The page on which writers fix all findings of one cause in a table, with its labels and error messages.
+
+A finding is a problem that an automatic check found in a plan's content, such as a missing amount. The form field
+"seen" carries the version of each row, so that concurrent changes are detected.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +70,7 @@ _SHARED: Final = "shared"
 """The row key of the inputs that apply to several rows. An input is named `ROW:COLUMN`."""
 _INDIVIDUAL: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
 """The causes for which one value cannot suit several rows."""
+# The page size shrinks so that its select boxes have about this many options at most.
 _MAX_OPTIONS: Final = 5_000
 
 
@@ -160,8 +165,8 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
     cause = request.args.get("cause", "")
     entered = _entered()
     with reading() as read:
-        space = load_workspace(read, cycle, unit)
-        rows = rows_to_fix(read.session, space.document, space.content, cause)
+        workspace = load_workspace(read, cycle, unit)
+        rows = rows_to_fix(read.session, workspace.document, workspace.content, cause)
         options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
         url = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
         pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MAX_OPTIONS // options)))
@@ -170,16 +175,18 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
         visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
         inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, column) for column in shared}
         names = (
-            {uid: content_object.body.called for uid, content_object in space.content.items.items()} if entered else {}
+            {uid: content_object.body.called for uid, content_object in workspace.content.items.items()}
+            if entered
+            else {}
         )
         return render_template(
             "findings/fix.html",
-            space=space,
+            space=workspace,
             cause=cause,
             title=cause_title(rows[0].findings[0]) if rows else _("Content findings"),
             action=f"{url}&page={pagination.number}",
             rows=[
-                (row, [FindingView(finding, space.content) for finding in row.findings])
+                (row, [FindingView(finding, workspace.content) for finding in row.findings])
                 for row in rows
                 if row.key in visible
             ],
@@ -200,7 +207,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
             long_columns=REQUIRED_BRIEF_FIELDS,
             column_label=column_label,
             choice_label=choice_label,
-            told=lambda uid: describe_object(space.content, space.content.items[uid]),
+            told=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
         )
 
 

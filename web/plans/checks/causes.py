@@ -1,4 +1,4 @@
-"""Summarise findings as one line per cause."""
+"""Summarises the findings of a plan's automatic checks as one line per cause."""
 
 from __future__ import annotations
 

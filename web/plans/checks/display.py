@@ -1,4 +1,9 @@
-"""Prepares findings for display, with their text, their object, whether they block and who answered them."""
+"""Prepares findings for display, with their text, their object, whether they block and who answered them.
+
+A finding is a problem that an automatic check found in a plan's content, and `Gap` lists its kinds. A writer answers a
+finding by dismissing it with a reason, or by judging a possible duplicate. The working copy is the plan's editable
+content.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +55,7 @@ class FindingView:
 
     finding: ContentFinding
     content: Content
+    # Whether the finding prevents submission.
     blocks: bool = False
     must_be_fixed: bool = False  # dismissing the finding does not unblock the step
     by: str = ""  # the name of the person who answered the finding
@@ -73,6 +79,7 @@ class FindingView:
     @property
     def address(self) -> str:
         """The URL of the page on which the finding is fixed."""
+        # These findings concern statistics that have not been released to the public.
         if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
             return plan_release_url(self.content)
         if self.finding.code is Gap.LESSONS_UNANSWERED:
@@ -134,6 +141,7 @@ def working_copy_findings(
     """
     rules = strictest_rules(read.session, get_document(read.session, content.frame.plan))
     project_gaps = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
+    # Strays are parts left in a cluster's plan although the answer to their province's offer excludes them.
     strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
     trees = trees_of(read.session, content)
     baselines = baseline_findings(read.session, content)
@@ -151,7 +159,7 @@ def working_copy_findings(
 def unresolved_findings(
     content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
 ) -> list[FindingView]:
-    """Return a working copy's open or blocking findings. With `among`, other projects may be omitted."""
+    """Return a working copy's open or blocking findings. With `project_uids`, other projects may be omitted."""
     with current_or_new_reading() as read:
         findings = working_copy_findings(read, content, with_projects=with_projects, among=among)
     return [view for view in findings if view.finding.is_open or view.blocks]

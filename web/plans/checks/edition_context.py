@@ -43,7 +43,7 @@ class DecisionTask:
 
 @blueprint.app_template_global()
 def replacing(document: Document, edition: Edition) -> ReplacingEdition | None:
-    """Return the last submitted edition if it is not this sealed edition."""
+    """Return the last submitted edition if it differs from this one. A draft is never replaced."""
     if edition.state == EditionState.DRAFT:
         return None
     with current_or_new_reading() as read:

@@ -1,6 +1,7 @@
-"""Shows on one page what is signed: an edition's money, changes, targets, findings, remarks and code.
+"""The one-page summary of an edition (a version of a plan) for the person who signs it.
 
-It also shows where the handling of the edition fell short of the rules, in the same words as the plan's page.
+It shows the budget, changes, targets, findings of the automatic checks and reviewers' remarks. It also shows where the
+handling of the edition fell short of the rules, in the same words as the plan's page.
 """
 
 from __future__ import annotations
@@ -55,7 +56,9 @@ from workflows.plans.states import FileRole, Sector
 class Shortfalls(NamedTuple):
     """The ways in which an edition's handling fell short of the rules. Empty fields mean no shortfall."""
 
+    # Consultation meetings that were called at too short notice.
     short: Sequence[MeetingNotice]
+    # By consultation round.
     unheard: Mapping[int, Sequence[Sector]]
     # submissions without required files, each with its sender's positions
     waived: Sequence[tuple[SendingView, str]]
@@ -93,16 +96,16 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         except SealBroken:
             return respond_to_damaged_file(file)
         content, findings = check_content_file(read.session, file, content_bytes)
-        earlier = BaselineFinder(read, document, edition, file).earlier()
+        baseline = BaselineFinder(read, document, edition, file).earlier()
         money = dict.fromkeys(content.frame.years, 0) | content.money()
-        compared = compare_content_files(earlier.written, content_bytes, known=content) if earlier else None
+        compared = compare_content_files(baseline.written, content_bytes, known=content) if baseline else None
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
         blocked = set(
             filter_blocking(findings, rules_at(read.session, signing_of(document))) if is_own_plan(document) else ()
         )
-        waiting = [
+        open_warnings = [
             finding for finding in findings if finding.is_open and finding.bears_on_decision and finding not in blocked
         ]
         remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own_plan(document) else []
@@ -114,7 +117,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             edition=edition,
             file=file,
             most=MAX_SUMMARY_ROWS,
-            earlier=earlier,
+            earlier=baseline,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id),
             name_of=name_of,
             projects=len(content.every(Project)),
@@ -138,7 +141,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=targeted,
             untargeted=len(indicators) - len(targeted),
-            waiting=[*causes_of(blocked), *causes_of(waiting)],
+            waiting=[*causes_of(blocked), *causes_of(open_warnings)],
             aside=build_finding_views(read, content, [finding for finding in findings if not finding.is_open]),
             remarks=remarks,
         )

@@ -1,6 +1,7 @@
 """The page that links content objects to regional and national goals.
 
-It also shows each issue's chain, from needs to projects.
+The goals are nodes of reference trees. For each development issue (a strategic theme of the plan), the page also shows
+its chain: the numbers of related needs, guidelines, indicators and projects.
 """
 
 from __future__ import annotations
@@ -48,26 +49,26 @@ def above(cycle: str, unit: str) -> tuple[str, int]:
 def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[str, int]:
     search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
     with reading() as read:
-        space = load_workspace(read, cycle, unit)
-        content = space.content
-        selected = space.content.items.get(request.args.get("uid", ""))
+        workspace = load_workspace(read, cycle, unit)
+        content = workspace.content
+        selected = workspace.content.items.get(request.args.get("uid", ""))
         trees = trees_of(read.session, content)
-        served = defaultdict(list)
+        linked_names = defaultdict(list)
         for content_object in [selected] if selected else content.items.values():
             for alignment in content_object.body.alignments:
                 node = trees.nodes.get((alignment.tree, alignment.node))
                 if node and not node.is_reused(alignment.name):
-                    served[alignment.tree, alignment.node].append(name_of(content_object, content))
+                    linked_names[alignment.tree, alignment.node].append(name_of(content_object, content))
         versions = sorted(trees.versions.values(), key=lambda tree: tree.code in trees.of_level(national=True))
-        offered = [(version, search_nodes(read.session, version, search_text)) for version in versions]
+        goal_choices = [(version, search_nodes(read.session, version, search_text)) for version in versions]
         form = refused or AlignmentForm(content, selected.uid if selected else "")
         return form.render(
             "findings/above.html",
-            space=space,
+            space=workspace,
             one=selected,
             trees=trees,
-            served=served,
-            offered=offered,
+            served=linked_names,
+            offered=goal_choices,
             words=search_text,
             chains=_chains(content, [selected] if selected else [*content.every(Issue), *content.every(ProjectSet)]),
             most=MAX_CHOICES,

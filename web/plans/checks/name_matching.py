@@ -1,4 +1,8 @@
-"""The page that matches each free-text name in a working copy, for all projects at once."""
+"""The page that matches each free-text name in a plan's editable content, for all projects at once.
+
+An imported project may name its issue, indicator or office as plain text. Here the user links each such name to an
+existing object or creates a new one.
+"""
 
 from __future__ import annotations
 
@@ -24,36 +28,36 @@ from workflows.plans.content.objects.unmatched_names import best_guess, count_wi
 def names(cycle: str, unit: str) -> str:
     """List each unmatched name once, with its possible matches."""
     with reading() as read:
-        space = load_workspace(read, cycle, unit)
+        workspace = load_workspace(read, cycle, unit)
         field_filter = request.args.get("field") or None
         unmatched = [
-            typed_name for typed_name in typed_names(space.content) if field_filter in {None, typed_name.field}
+            typed_name for typed_name in typed_names(workspace.content) if field_filter in {None, typed_name.field}
         ]
         pagination = offset_page("page", len(unmatched))
         page_names = pagination.slice(unmatched)
-        meanings = {
-            name: name_resolution.match_candidates(read.session, space.content, name)
+        candidates = {
+            name: name_resolution.match_candidates(read.session, workspace.content, name)
             for name in {typed_name.field for typed_name in page_names}
         }
         return render_template(
             "findings/names.html",
-            space=space,
+            space=workspace,
             part=pagination,
             only=field_filter,
-            missing=missing_offices(read.session, space.content),
+            missing=missing_offices(read.session, workspace.content),
             additions={
                 typed_name.key: choice
                 for typed_name in page_names
-                if (choice := name_resolution.default_addition(space.content, typed_name))
+                if (choice := name_resolution.default_addition(workspace.content, typed_name))
             },
             groups={
                 typed_name.field: [other for other in page_names if other.field == typed_name.field]
                 for typed_name in page_names
             },
-            meanings=meanings,
-            makings={name: name_resolution.creation_choices(space.content, name) for name in meanings},
-            same=name_resolution.find_certain_matches(read.session, space.content, page_names),
-            guesses={typed_name.key: best_guess(typed_name, meanings[typed_name.field]) for typed_name in page_names},
+            meanings=candidates,
+            makings={name: name_resolution.creation_choices(workspace.content, name) for name in candidates},
+            same=name_resolution.find_certain_matches(read.session, workspace.content, page_names),
+            guesses={typed_name.key: best_guess(typed_name, candidates[typed_name.field]) for typed_name in page_names},
             without_issue=count_without_issue(unmatched),
             title_of=field_title,
         )
@@ -66,6 +70,7 @@ def match_names(cycle: str, unit: str) -> Response | str:
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
     chosen = request.form.to_dict()
+    # "add_rest" holds KEY=CHOICE defaults for the names that the user left unanswered.
     for addition in " ".join(request.form.getlist("add_rest")).split():
         key, _equals, choice = addition.partition("=")
         chosen[key] = chosen.get(key) or choice
@@ -77,6 +82,7 @@ def match_names(cycle: str, unit: str) -> Response | str:
     if matched_count:
         flash(_("Names matched throughout the plan: %(count)s", count=matched_count), "done")
     if stale:
+        # The category "due" is styled as a warning.
         flash(_("Some of what you chose no longer exists. Choose again for the names that are left."), "due")
     elif not matched_count:
         flash(_("Nothing has been changed."), "due")

@@ -1,4 +1,7 @@
-"""The step of matching names that asks about issue names with the same number."""
+"""A follow-up question while matching typed names to a plan's development issues.
+
+If different names carry the same issue number, the user says whether they are one issue or separate (`NEW`) ones.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """The page on which a national body goes through the objects of an edition and pins its remarks to them.
 
-A reviewer can filter the objects by name, kind, district and money.
+The body is a reviewing committee, and the edition is the version of a plan on which it decides. A `Pin` is a draft
+remark that is sent with the decision. A reviewer can filter the objects by name ("q"), kind, district ("area"), budget
+("least", "most") or a single object ("about").
 """
 
 from __future__ import annotations
@@ -155,9 +157,9 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
         pinned = defaultdict(list)
         for pending_pin in find_pending_pins(read.session, reviewed.document, reviewed.edition, reviewed.body):
             pinned[pending_pin.uid].append(pending_pin)
-        earlier = remarks_until(reviewed.document, reviewed.edition)
-        folded = activities_named_like_project(content, excluded={*pinned, *earlier, refused})
-        objects = filter_objects(content, filters, without={activity.uid for activity in folded.values()})
+        earlier_remarks = remarks_until(reviewed.document, reviewed.edition)
+        merged_activities = activities_named_like_project(content, excluded={*pinned, *earlier_remarks, refused})
+        objects = filter_objects(content, filters, without={activity.uid for activity in merged_activities.values()})
         pagination = offset_page("page", len(objects))
         objects = pagination.slice(objects)
         for view in build_finding_views(
@@ -176,13 +178,13 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             kinds=KINDS,
             asked=filters,
             folded={
-                content_object.uid: describe_object(content, folded[content_object.uid])
+                content_object.uid: describe_object(content, merged_activities[content_object.uid])
                 for content_object in objects
-                if content_object.uid in folded
+                if content_object.uid in merged_activities
             },
-            earlier=earlier,
+            earlier=earlier_remarks,
             districts=districts_in(content),
-            gone=[uid for uid in earlier if uid not in content.items],
+            gone=[uid for uid in earlier_remarks if uid not in content.items],
             unreadable=[filters[name] for name, satang in limits_of(filters).items() if satang is None],
             is_mine=can_work_on(read, task, current_user.actor),
             refused=refused,

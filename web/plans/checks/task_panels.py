@@ -1,7 +1,11 @@
 """Shows findings and pinned remarks on the page of a task.
 
-Blocking findings appear above the task's button, and reviewers see the dismissed findings. The form asks once for
-confirmation if an approval ignores pinned remarks, or if an answer to a remark changed nothing.
+A finding is a problem that an automatic check found in an edition (version) of a plan. A pinned remark is a reviewer's
+comment on one object. Blocking findings appear above the task's button, and reviewers see the dismissed findings. The
+form asks once for confirmation if an approval ignores pinned remarks, or if an answer to a remark changed nothing.
+
+A sealed edition is read-only, and is "broken" if its content no longer matches its hash. Callables in a panel's context
+defer work until the template needs it.
 """
 
 from __future__ import annotations
@@ -108,12 +112,14 @@ class SubmissionObstacles:
     doubles: int = 0  # the warnings about possible duplicate projects
     clerical: Sequence[str] = ()  # one line for each cause that is not shown to the signer
     projects: int = 0
+    # The total budget, in hundredths of a baht.
     satang: int = 0
     unread: int = 0  # unreadable amounts, which `satang` omits
     unseen: int = 0  # parts of a draft that nobody has looked at
     is_sealed: bool = False
     is_broken: bool = False
     address: str = ""  # the URL of the list of findings
+    # Uploaded plan books that are older than the content.
     old_books: Sequence[str] = ()
     comments: int = 0  # the number of open comments
     comments_block: bool = False
@@ -248,7 +254,8 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
         return []
     editions = editions_for_task(read.session, task)
     files = files_of_content(read.session, editions)
-    if len(files) > 1:  # Whether a file may be read depends on these two, which an agenda reads for all plans at once.
+    # Prefetch the consultations and visibility of all plans, which the permission checks need.
+    if len(files) > 1:
         ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
         seen_plans(read.session, sight(), files)
     contents = []
@@ -274,21 +281,24 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
     except SealBroken:
         report_broken_seal(file)
         return {"is_broken": True}
-    to_weigh = _findings_for_decision(findings) if (task.process_id, task.element_id) != OPINING else []
+    decision_findings = _findings_for_decision(findings) if (task.process_id, task.element_id) != OPINING else []
     dismissed = [finding for finding in findings if not finding.is_open]
     is_signature = task.element_id in {INVITING, SIGNING}
-    for_planner = [finding for finding in to_weigh if is_signature and not concerns_signer(finding)]
-    to_weigh = [finding for finding in to_weigh if not is_signature or concerns_signer(finding)]
+    for_planner = [finding for finding in decision_findings if is_signature and not concerns_signer(finding)]
+    decision_findings = [finding for finding in decision_findings if not is_signature or concerns_signer(finding)]
     return {
         "overview": overview_of(content) if is_signature and not document.is_action_plan else None,
         "for_planner": cause_lines(for_planner),
+        # The number of projects, their total budget, and the number of unreadable amounts.
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
+        # Indicators whose baseline covers only part of a year.
         "part_year": [
             indicator.body for indicator in part_year_indicators(read.session, content) if not document.is_action_plan
         ],
+        # The number of remarks whose objects are unchanged.
         "untouched": lambda: len(left_untouched(document, number)),
-        "on_total": cause_lines(finding for finding in to_weigh if finding.bears_on_total),
-        "causes": cause_lines(finding for finding in to_weigh if not finding.bears_on_total),
+        "on_total": cause_lines(finding for finding in decision_findings if finding.bears_on_total),
+        "causes": cause_lines(finding for finding in decision_findings if not finding.bears_on_total),
         "is_signed_here": task.element_id == SIGNING,
         "blocks": partial(count_blocking_signature, read, document, findings),
         "aside": build_finding_views(read, content, dismissed),
@@ -311,12 +321,15 @@ def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
 def _comparison_context(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     """Compare an edition with the one that the body saw before, or else with the last announced plan."""
     edition = read.session.get_one(Edition, file.edition_id)
-    sides = BaselineFinder(read, document, edition, file)
+    finder = BaselineFinder(read, document, edition, file)
     seen = contents_seen_before(read, task).get(document.plan_key)
+    # "proposed" is the automatic assessment of whether the change is substantive.
     context: dict[str, object] = {"proposed": assess_edition(read, document, edition)}
     if seen is not None:
         context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
-    elif (last_plan := sides.of(announced_last(read.session, document))) and (current := readable_bytes(read, edition)):
+    elif (last_plan := finder.of(announced_last(read.session, document))) and (
+        current := readable_bytes(read, edition)
+    ):
         context |= {
             "last": last_plan,
             "changes": differences(read, document, compared_once(last_plan.written, current.file), file.id, ()),
@@ -347,6 +360,7 @@ def pin_confirmations(read: Reading, task: Task) -> dict[str, object]:
         "Remarks are pinned to this plan. With this outcome the plan continues as it is, and the unit answers them "
         "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
     )
+    # A screening task has one outcome, whereas a meeting has one for each plan.
     if task.variables.get("arrival"):
         questions = [question("outcome", warning, outcome=outcome.value) for outcome in _UNCONDITIONAL_OUTCOMES]
     else:

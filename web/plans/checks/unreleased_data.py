@@ -1,4 +1,8 @@
-"""Links a finding about unreleased data to the form that releases all the data that the plan needs."""
+"""Links a finding about unreleased data to the form that releases all the data that the plan needs.
+
+A live block in a chapter shows a measure from the catalogue of statistics. An automatic check reports a finding if its
+current values have not been released to the public.
+"""
 
 from __future__ import annotations
 

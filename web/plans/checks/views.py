@@ -1,6 +1,7 @@
 """The page on which writers see a working copy's findings, dismiss them and review possible duplicates.
 
-It lists the causes of the findings, each with the page that fixes it.
+A finding is a problem that an automatic check found in the working copy, the plan's editable content. The page lists
+the causes of the findings, each with the page that fixes it. A `Likeness` is the verdict on two similar projects.
 """
 
 from __future__ import annotations
@@ -55,6 +56,7 @@ def causes_with_fixes(session: Session, content: Content, findings: Sequence[Fin
 
 
 def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Mapping[str, int]) -> tuple[str, str]:
+    """Return the label and URL of the page that fixes a group of findings."""
     first = group.first
     url_values = plan_url_arguments(group.lines[0].content.frame.plan)
     if first.code in {Gap.UNMATCHED, Gap.PROJECT_WITHOUT_INDICATOR} and names[first.field]:
@@ -115,18 +117,18 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
     about = request.args.get("about", "")
     kind = request.args.get("kind", "")
     with reading() as read:
-        space = load_workspace(read, cycle, unit)
-        findings = working_copy_findings(read, space.content)
+        workspace = load_workspace(read, cycle, unit)
+        findings = working_copy_findings(read, workspace.content)
         if not (about or kind):  # Show the finding whose answer was rejected, instead of the list of causes.
             about = next((view.finding.uid for view in findings if view.finding.key == refused), "")
-        waiting = [view for view in findings if view.finding.is_open or view.blocks]
+        unresolved = [view for view in findings if view.finding.is_open or view.blocks]
         answered = [view for view in findings if view.finding.answer is not None]
         if kind == "answered":
             candidates = answered
         elif about:
             candidates = findings
         else:
-            candidates = waiting
+            candidates = unresolved
         chosen = [
             view
             for view in candidates
@@ -136,18 +138,18 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
         page_findings = pagination.slice(chosen) if kind or about else []
         return render_template(
             "findings/index.html",
-            space=space,
+            space=workspace,
             lines=page_findings,
             part=pagination,
-            causes=[] if kind or about else causes_with_fixes(read.session, space.content, waiting),
-            waiting=len({view.finding.cause for view in waiting}),
-            blocks=len({view.finding.cause for view in waiting if view.blocks}),
+            causes=[] if kind or about else causes_with_fixes(read.session, workspace.content, unresolved),
+            waiting=len({view.finding.cause for view in unresolved}),
+            blocks=len({view.finding.cause for view in unresolved if view.blocks}),
             answered=len(answered),
             kind=kind,
             about=about,
             likenesses=LIKENESSES,
             version_of=version_of,
-            told=lambda uid: describe_object(space.content, space.content.items[uid]),
+            told=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
             refused=refused,
             is_listed=any(view.finding.key == refused for view in page_findings),
             reason=reason,

@@ -1,4 +1,8 @@
-"""This package's rows of the access table, which state the response that each user gets on each route."""
+"""This package's rows of the access table, which state the response that each user gets on each route.
+
+A row names an example target, the users who are allowed, and the response for everyone else. `seen_lines` allows
+everyone who can see the cycle. `ExpectedResponse.CHECKED` means allowed but invalid, and `UNKNOWN` "not found".
+"""
 
 from __future__ import annotations
 

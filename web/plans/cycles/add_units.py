@@ -1,4 +1,4 @@
-"""The pages that add units to an open cycle, with a preview of their dates and of the effects."""
+"""The pages that add provinces and clusters (units) to an open planning cycle, with a preview."""
 
 from __future__ import annotations
 
@@ -72,6 +72,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
     try:
         transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
     except (CycleRefused, CycleOutdated, CalendarRefused):
+        # The category "due" is styled as a warning.
         flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
         with reading() as read:
             return _page(_joinable(read, code), bound, chosen), 409
@@ -102,9 +103,12 @@ def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -
     started_units = units_of(read.session, joinable.cycle) if joinable.variables["calendar"] else ()
     return {
         "joining": units_for_cycle(read.session, chosen, read.now),
+        # Provinces that started before their joining cluster, which will not ask them for input.
         "ahead": [translated(unit.name) for unit in started_units if unit.cluster in chosen],
         "vacant": vacant_by_cluster(read, joinable.country, chosen),
+        # Provinces that have no office to ask for data.
         "unasked": without_offices(read, joinable.country, chosen),
+        # Whether the user may appoint staff throughout the country.
         "staffs": heads_country(read),
     }
 

@@ -1,4 +1,7 @@
-"""Filters a cycle's board by the query string, and groups and counts its rows by region and cluster."""
+"""Filters a cycle's board by the query string, and groups and counts its rows by region and cluster.
+
+The board shows the progress of each plan in a planning cycle, with one row for each province or cluster (unit).
+"""
 
 from __future__ import annotations
 
@@ -66,6 +69,7 @@ class ClusterGroup:
     name: str
     tally: Mapping[UnitBoardStatus, int]
     rows: tuple[BoardRow, ...]
+    # Whether the group is collapsed.
     folded: bool
 
 

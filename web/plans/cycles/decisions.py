@@ -1,4 +1,7 @@
-"""The page that lists a cycle's decisions by meeting."""
+"""The page that lists the decisions of a planning cycle by meeting.
+
+A body is a committee or signer, and a circular is the official letter that reports the Cabinet's decision.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +36,7 @@ def decisions(code: str) -> str:
     before = int_cursor("before")
     body = DecisionBody(body_code) if body_code in set(DecisionBody) else None
     with reading() as read:
+        # This raises an error if the user may not see the cycle.
         read_board(read, code)
         cycle = get_cycle(read.session, code)
         entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=DECISIONS_PER_PAGE + 1)

@@ -1,4 +1,8 @@
-"""The forms for opening and rescheduling cycles, in the same schema as task forms."""
+"""The forms for opening and rescheduling planning cycles, in the same schema as task forms.
+
+The key "saanphaen" holds this application's extensions, where "folded" puts a field into a collapsed section. The
+schemas contain translated text, so `_locale` is a parameter only to key their caches.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +69,7 @@ def build_reschedule_form(read: Reading) -> TaskForm:
 
 @cache
 def _opening(_locale: str, unit: str) -> FormSchema:
+    """Build the form for a new cycle. `unit` is the nation, province or cluster that the installation serves."""
     return schema(
         "cycle-opening",
         {
@@ -126,6 +131,7 @@ def _opening(_locale: str, unit: str) -> FormSchema:
 
 def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, object]:
     """Return the list of due dates, whose rows come from the variable `calendar`."""
+    # A FEEL check for each row, in which `after` is the name of the step that must come first.
     too_early = {
         "when": "=some other in calendar satisfies other.label = after and other.due > due",
         "say": _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),

@@ -1,4 +1,7 @@
-"""The icons, texts and colour classes for the board's cells and the units' statuses."""
+"""The icons, texts and colour classes for the board's cells and the units' statuses.
+
+The board shows a planning cycle's progress, with a row for each province or cluster (unit) and a cell for each stage.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +47,7 @@ STATUS_ICONS = {
     UnitBoardStatus.DONE: "check-lg",
     UnitBoardStatus.REJECTED: "x-lg",
 }
+# The CSS classes of the status badges. "chip-late" is an error colour and "chip-due" a warning colour.
 CHIPS = {
     UnitBoardStatus.LATE: "chip-late",
     UnitBoardStatus.CAME_LATE: "chip-due",
@@ -60,6 +64,7 @@ CHIPS = {
 class CellLabel:
     """The style, icon and text of a board cell."""
 
+    # The suffix of the CSS class.
     kind: str
     icon: Markup
     head: str  # the state

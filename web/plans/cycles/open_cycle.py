@@ -1,4 +1,8 @@
-"""The pages that open a cycle: a form, a preview and the confirmation. Input is kept between them."""
+"""The pages that open a planning cycle: a form, a preview and the confirmation. Input is kept between them.
+
+A cycle is one round in which provinces and clusters (units) write their plans. `own_unit()` is the single unit that the
+installation serves, and is empty in a national installation. Years are in the Buddhist Era.
+"""
 
 from __future__ import annotations
 
@@ -69,9 +73,9 @@ def new() -> str:
     with reading() as read:
         _ensure_may_open(read)
         country = read_country(read.session, read.now)
-        start = _form_defaults(read, request.args.get("from", ""))
-        bound = opening_form(read).open(start.values)
-        return _page(country, bound, chosen=start.units, start=start)
+        defaults = _form_defaults(read, request.args.get("from", ""))
+        bound = opening_form(read).open(defaults.values)
+        return _page(country, bound, chosen=defaults.units, start=defaults)
 
 
 @blueprint.post("/new")
@@ -312,7 +316,9 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
         ],
         chosen=chosen,
         vacant=vacant_by_cluster(read, country, chosen),
+        # Provinces that have no office to ask for data.
         unasked=without_offices(read, country, chosen),
+        # Whether the user may appoint staff throughout the country.
         staffs=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
         clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(new_cycle.units) - provinces),

@@ -1,4 +1,4 @@
-"""The page that lists the unanswered remarks of a cycle by plan."""
+"""The page that lists, by plan, the reviewers' remarks in a planning cycle that are still unanswered."""
 
 from __future__ import annotations
 

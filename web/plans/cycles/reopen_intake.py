@@ -1,4 +1,4 @@
-"""The route that reopens the intake of the national review after it was closed."""
+"""The route that reopens the intake, which collects submitted plans into a batch for national review."""
 
 from __future__ import annotations
 

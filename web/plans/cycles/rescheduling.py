@@ -1,4 +1,7 @@
-"""The pages that reschedule a step, with a preview of the affected tasks, even after its date has passed."""
+"""The pages that reschedule ("reissue") a step in a planning cycle's calendar, even after its date has passed.
+
+The first submission is a trial run. It is rolled back with `NotShown`, and its effects are shown for confirmation.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The pages that undo a rescheduling after a preview. This is refused once the new date has been acted on."""
+"""The pages that undo a rescheduling ("reissue") in a planning cycle's calendar.
+
+The first submission is rolled back with `NotShown`, and its effects are shown for confirmation. Undoing is refused with
+`DateFollowed` once the new date has been acted on.
+"""
 
 from __future__ import annotations
 
@@ -52,11 +56,11 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
         bound = withdrawal_form(read).submit(_choices(read, cycle, page), request.form.to_dict(flat=False))
         if bound.errors:
             return _page(page, bound), 422
-    number = int(str(bound.values["reissue"]))
+    rescheduling_id = int(str(bound.values["reissue"]))
     reason = str(bound.values["reason"])
 
     def undo(uow: UnitOfWork) -> None:
-        undo_rescheduling(uow, code, number, reason=reason)
+        undo_rescheduling(uow, code, rescheduling_id, reason=reason)
 
     try:
         transact_with_what_follows(undo, further=partial(rescheduling_effects, code), always=True)
@@ -76,12 +80,12 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
     return redirect(url_for("cycles.calendar", code=code), code=303)
 
 
-def _refusal_message(read: Reading, followed: ReschedulingConsequence) -> str:
-    actor_name = directory().names_of(read.session, [followed.by or ""]).get(followed.by or "", "")
-    facts = {"name": translated(followed.name), "who": actor_name, "when": date_time(followed.at)}
-    if followed.event_kind is ConsequenceKind.ANOTHER_DATE:
+def _refusal_message(read: Reading, consequence: ReschedulingConsequence) -> str:
+    actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
+    facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
+    if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
         return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
-    if followed.event_kind is ConsequenceKind.DONE:
+    if consequence.event_kind is ConsequenceKind.DONE:
         return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
     return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
 
@@ -96,9 +100,9 @@ def _choices(read: Reading, cycle: Cycle, page: CyclePage) -> dict[str, object]:
     }
 
 
-def _describe_change(reissue: CycleRescheduling, date: CycleDue, unit: str) -> str:
+def _describe_change(rescheduling: CycleRescheduling, date: CycleDue, unit: str) -> str:
     """Describe a rescheduling by its step, its unit, and its old and new date."""
-    days = _("from %(old)s to %(new)s", old=short_date(reissue.old_due), new=short_date(reissue.new_due))
+    days = _("from %(old)s to %(new)s", old=short_date(rescheduling.old_due), new=short_date(rescheduling.new_due))
     return " · ".join(filter(None, (translated(CALENDAR_NAMES.get(date.step, date.step)), unit, str(days))))
 
 

@@ -1,4 +1,8 @@
-"""The pages of cycles: the list, the board, the overview by cluster, the calendar."""
+"""The pages of planning cycles: the list, the board, the overview by cluster and the calendar.
+
+A cycle is one round in which provinces and clusters (units) write their plans, and is running while it is `ISSUED`. Its
+board shows each unit's progress. `sight()` returns which units the user may see.
+"""
 
 from __future__ import annotations
 
@@ -67,6 +71,7 @@ class AwaitedStep:
     groups: Sequence[str]
     count: int
     due: dt.datetime | None
+    # The days overdue, or else the days left.
     working_days: int
     opened_at: dt.datetime
 
@@ -162,7 +167,7 @@ def calendar(code: str) -> str:
         page = frame["page"]
         assert isinstance(page, CyclePage)
         dues = [due for due in page.calendar if not due.unit or due.unit in visible_units]
-        actors = {reissue.actor for due in dues for reissue in due.reissues}
+        actors = {rescheduling.actor for due in dues for rescheduling in due.reissues}
         return render_template(
             "cycles/calendar.html",
             **frame,

@@ -1,4 +1,7 @@
-"""The access table's rows for data requests, which everyone who reads their catalogue may read."""
+"""The access table's rows for data requests, which everyone who reads their data catalogue may read.
+
+A row names a target, the users who are allowed, and the response for everyone else. `UNKNOWN` means "not found".
+"""
 
 from __future__ import annotations
 

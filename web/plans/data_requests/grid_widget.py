@@ -1,4 +1,8 @@
-"""The grid in the form of a task: its inputs, its checks, and loading it from a workbook."""
+"""The grid in the form of a task: its inputs, its checks, and loading it from a workbook.
+
+A data request asks an office for statistics. The grid has a row for each figure and a column for each period. The
+office types into it, or fills in an Excel workbook with the same layout.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,9 @@ from workflows.plans.data_requests.process import VARIABLE
 from workflows.plans.data_requests.workbook import LoadedGrid, SkipReason, read_workbook
 from workflows.plans.models import ReturnFile
 
+# Every input of a task form is named "v:" followed by its variable. A cell's input adds the cell's key.
 PREFIX: Final = f"v:{VARIABLE}:"
+# Inputs for the whole grid: the fingerprint of the cells shown, the answer for all empty cells, and a checkbox.
 _SHOWN, _REST, _PROVISIONAL = (f"{PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
 _FILE = "figures_file"
 _LOAD = "figures_load"
@@ -68,6 +74,7 @@ class GridWidget:
 
     key: str = VARIABLE
     template = "data/requests/_grid.html"
+    # The form's fields that are not required while it has this widget.
     makes_optional: Collection[str] = ("summary",)
 
     def __init__(self, read: Reading, request: DataRequest, attached: Sequence[ReturnFile] = ()) -> None:
@@ -85,6 +92,7 @@ class GridWidget:
             for row, name in table.lines
             for period, key in row.cells.items()
         }
+        # Detects that the requested cells changed after the page was opened.
         self.fingerprint = str(zlib.crc32(" ".join(self._labels).encode()))
 
     def defaults(self) -> dict[str, list[str]]:
@@ -102,8 +110,8 @@ class GridWidget:
     def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
         """Yield each answer with the name of its cell."""
         yield from ((self._labels[key], answer) for key, answer in self._cells(state).items())
-        if rest := state.text(_REST):
-            yield _("Answer for all empty cells"), rest
+        if default_answer := state.text(_REST):
+            yield _("Answer for all empty cells"), default_answer
         if state.text(_PROVISIONAL):
             yield _("These figures are provisional"), _("Yes")
 
@@ -121,19 +129,19 @@ class GridWidget:
         if self._load(state, form_data):
             return
         cells = self._cells(state)
-        rest = state.text(_REST).strip()
-        reply = read_reply(self._rows, cells, rest, self.today)
+        default_answer = state.text(_REST).strip()
+        reply = read_reply(self._rows, cells, default_answer, self.today)
         if reply.problems:
             state.entries = self._mark_problems(state, reply)
             state.error = _("Check the marked cells.")
         elif not reply.answers and not "".join(form_data.get("v:summary", ())).strip():
             state.error = _("Answer at least one cell. If you have no figures, say when you expect them.")
-        elif rest and state.text(_SHOWN) not in {"", self.fingerprint}:
+        elif default_answer and state.text(_SHOWN) not in {"", self.fingerprint}:
             state.error = _("The requested figures have changed since you opened the page. Check them and send again.")
         elif state.inputs:  # An API client that does not know the grid sends none of its inputs.
             # The form passes this value on only after its question has been confirmed.
             provisional = bool(state.text(_PROVISIONAL))
-            state.value = {"cells": cells, "rest": rest, "provisional": provisional, "confirmed": True}
+            state.value = {"cells": cells, "rest": default_answer, "provisional": provisional, "confirmed": True}
             try:
                 state.entries = list(self._questions(state, reply))
                 state.question = _("Check the marked cells.") if state.notes else "".join(dict(state.entries).values())
@@ -144,6 +152,7 @@ class GridWidget:
         return {key: answer for key in self._labels if (answer := state.text(PREFIX + key).strip())}
 
     def _questions(self, state: WidgetState, reply: GridReply) -> Iterator[tuple[str, str]]:
+        """Yield an anchor and a message for each unusual number, and for the empty cells, for the user to confirm."""
         read = self._read
         observations = observations_of(self._rows, reply, self._request.office)
         changes = recording.preview(
@@ -189,10 +198,10 @@ class GridWidget:
                 summary["figures-rest"] = f"{label}: {notes[key]}"
         return list(summary.items())
 
-    def _load(self, state: WidgetState, typed: RawInputs) -> bool:
+    def _load(self, state: WidgetState, form_data: RawInputs) -> bool:
         """Fill the inputs from a file, and return whether the submission stops there."""
         file = http.files.get(_FILE)
-        load_requested = _LOAD in typed or any(typed.get(_FILE, ()))
+        load_requested = _LOAD in form_data or any(form_data.get(_FILE, ()))
         grids = self.attached_grids() if state.inputs else {}
         new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
         if not (file or load_requested or new):

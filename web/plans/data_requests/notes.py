@@ -1,4 +1,4 @@
-"""The sentences that explain an answer to its sender and to the planner."""
+"""The notes on a figure that an office sent for a data request, shown to the sender and to the planner."""
 
 from __future__ import annotations
 

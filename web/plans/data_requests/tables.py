@@ -1,4 +1,7 @@
-"""Lays out a grid as one table for each kind of period. The page and the workbook have the same layout."""
+"""Lays out the grid of a data request as one table for each kind of period, such as year or month.
+
+The grid lists the statistics that an office is asked for. The page and the Excel workbook have the same layout.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +63,7 @@ def sheets_of(tables: Sequence[PeriodTable]) -> Iterator[ExportSheet]:
             for row, name in table.lines
         ]
         headings = [*fixed, *(period_heading(label, period) for period, label in table.periods.items())]
+        # The drop-down list of the answer columns.
         offered = dict.fromkeys(range(len(fixed), len(headings)), '"{},{}"'.format(_("unchanged"), _("not collected")))
         yield ExportSheet(
             table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed))
@@ -69,6 +73,7 @@ def sheets_of(tables: Sequence[PeriodTable]) -> Iterator[ExportSheet]:
 def _name(row: GridRow) -> str:
     if (series := row.series) is None:
         return row.measure.name
+    # A series for the catalogue's own area needs no place in its name.
     is_own = series.area == row.measure.catalogue and not series.place
     detail = words.dimensions_label(series.dimensions) if is_own else words.series_label(series)
     return " · ".join(filter(None, (row.measure.name, detail)))

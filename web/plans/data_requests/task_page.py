@@ -1,4 +1,9 @@
-"""Adds data requests to the pages of tasks, including the planner's choice of the measures for each office."""
+"""Adds data requests to the pages of tasks, including the planner's choice of the measures for each office.
+
+A measure is a statistic in a province's data catalogue. A data request asks one office for the values of some measures,
+either for a plan or, in an expiry task, because an update is overdue. A task form's inputs are named "v:" followed by
+their variable.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +54,7 @@ class ChoiceWidget:
         self.by_office: dict[str, list[Suggestion]] = defaultdict(list)
         for suggestion in self.suggestions:
             self.by_office[suggestion.office].append(suggestion)
+        # The measures for which no office is suggested.
         self.others = self.by_office.pop("", [])
 
     @staticmethod
@@ -105,6 +111,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    """Return a link to the data request, for a custom step of the update process."""
     request = UPDATE_REQUEST.of_task(read.session, task)
     if (
         request is None

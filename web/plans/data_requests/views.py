@@ -1,4 +1,7 @@
-"""The pages that list data requests, show the reply to one, and download its workbook."""
+"""The pages that list data requests, show the reply to one, and download its workbook.
+
+A data request asks an office for statistics for the data catalogue of a province or cluster.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""This package's rows of the access table, which state the response that each user gets on each route."""
+"""This package's rows of the access table, which state the response that each user gets on each route.
+
+A row names an example target, the users who are allowed, and the response for everyone else. `seen_lines` allows
+everyone who can see a plan, and `written_lines` only the listed users. `ExpectedResponse.CHECKED` means allowed but
+invalid, and `UNKNOWN` "not found". The blueprint "papers" serves generated documents.
+"""
 
 from __future__ import annotations
 

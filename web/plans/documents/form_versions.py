@@ -1,4 +1,8 @@
-"""The page on which administrators make a new version of the forms, and add the font of an office."""
+"""The page on which administrators make a new version of the forms, and add the font of an office.
+
+The forms are the official documents that are generated from a plan. A version (`Template`) has three editable texts:
+the forms' `layout`, the layout of `letters`, and the Typst `source`. An empty text means the built-in ("shipped") one.
+"""
 
 from __future__ import annotations
 
@@ -70,6 +74,7 @@ _LABELS: Final = {
     "source": _l("PDF template"),
 }
 
+# Register how a requested version is described to the administrator who approves it.
 presents(AddFormVersion, subject=lambda read, command: _describe_version(command.template(read.now)))
 value_kind("form_field", lambda _read, name: _LABELS[name])
 value_kind("form_years", lambda _read, years: _years(*years.split("-")))
@@ -82,6 +87,7 @@ value_kind("line", lambda _read, number: _("line %(number)s", number=number))
 @oversees
 def index() -> str:
     """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
+    # "asked" is the ID of a change request whose version is to be shown.
     if (number := request.args.get("asked", type=int)) is None:
         return _page(_initial_fields(), {})
     with reading() as read:
@@ -117,11 +123,13 @@ def _command(fields: Mapping[str, str]) -> AddFormVersion:
 
 @converts("papers.save")
 def _from_stored_form(_read: Reading, stored_form: StoredForm) -> AddFormVersion:
+    """Rebuild the command of an approval request that was stored as form fields."""
     return _command(_normalize_fields(stored_form.fields))
 
 
 def _normalize_fields(submitted: Mapping[str, str]) -> dict[str, str]:
     defaults = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
+    # "plan" and "letter" select a preview, and "seen" is the ID of the newest version that the page showed.
     names = (*_FIELDS, "plan", "letter", "asked", "seen")
     return {name: submitted.get(name, defaults.get(name, "")).replace("\r\n", "\n") for name in names}
 

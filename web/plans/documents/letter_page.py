@@ -1,4 +1,8 @@
-"""Prepares a plan's letters for display in a task and on the plan's letters page."""
+"""Prepares a plan's official letters for display in a task and on the plan's letters page.
+
+A letter is generated from a task, and is a draft while that task is open. A "print" is the stored copy of a finished
+letter, and a slip reports a committee's resolution on one plan.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,7 @@ _RECEIVED: Final = {
 }
 """The letters that the assignee of each of these steps has received."""
 FULL_ACCESS_READERS: Final = frozenset({Reader.OWN, Reader.WATCHER})
-"""The readers who may also read superseded copies of letters."""
+"""The plan's own staff, auditors and administrators, who may also read superseded copies of letters."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,6 +197,7 @@ def serve_letter(document: Document, kind: LetterKind, suffix: str, body: bytes,
     name = file_name(kind, suffix)
     if is_draft:
         name = DRAFT + name
+    # A letter has no file row, so an unsaved one stands in for the access log.
     return serve_document(PlanFile(id=0, document_id=document.id), name, suffix, body)
 
 

@@ -78,6 +78,7 @@ class LetterheadForm(EditForm[Letterhead]):
         required=False,
         hint=_l("Leave it empty to follow the template. Submitted editions keep their digits."),
     )
+    # This checkbox is an action, not a stored field.
     without_emblem = Checkbox(_l("Remove the current emblem"), stored=False)
 
     def __init__(self, read: Reading, document: Document) -> None:

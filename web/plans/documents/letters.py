@@ -1,4 +1,9 @@
-"""The routes that list, download, number and regenerate a plan's letters and minutes."""
+"""The routes that list, download, number and regenerate a plan's letters and minutes.
+
+A letter is generated from a task (`LetterContext`). It is a draft while the task is open. Afterwards it is stored on
+the first request, and that copy is called a "print". The seal is the office's digital signature, and the registry is
+the office's department that numbers outgoing letters.
+"""
 
 from __future__ import annotations
 
@@ -73,20 +78,20 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if suffix not in SUFFIXES:
             abort(404)
-        prints = list_stored_letters(read.session, document)
+        stored_copies = list_stored_letters(read.session, document)
     if "print" in request.args:
         requested_key = (request.args["print"], kind) if current_reader(document) in FULL_ACCESS_READERS else None
         requested_copy = next(
-            (candidate for candidate in prints if (str(candidate.id), candidate.kind) == requested_key), None
+            (candidate for candidate in stored_copies if (str(candidate.id), candidate.kind) == requested_key), None
         ) or abort(404)
         return _serve_stored_letter(document, requested_copy.id, suffix)
     with reading() as read:
-        occasion = _requested_letter(read, document, kind, request.args.get("task", ""))
+        letter_context = _requested_letter(read, document, kind, request.args.get("task", ""))
     try:
-        if occasion.is_draft:
-            return _serve_draft(occasion, suffix)
-        stored = find_current_print(prints, occasion)
-        return _serve_stored_letter(document, stored.id if stored else _render_and_store(occasion), suffix)
+        if letter_context.is_draft:
+            return _serve_draft(letter_context, suffix)
+        stored = find_current_print(stored_copies, letter_context)
+        return _serve_stored_letter(document, stored.id if stored else _render_and_store(letter_context), suffix)
     except NotPrinted as error:
         return _failed(document, error)
 
@@ -99,12 +104,12 @@ def renew_letter(cycle: str, unit: str) -> Response:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_draft(current_user, document):
             raise NotAuthorized
-        occasion = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
-    if occasion.is_draft:
+        letter_context = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+    if letter_context.is_draft:
         abort(404)
     try:
         _render_and_store(
-            occasion, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form
+            letter_context, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form
         )
     except NotPrinted as error:
         return _failed(document, error)
@@ -135,50 +140,56 @@ def save_number(cycle: str, unit: str) -> Response:
 
 def _requested_letter(read: Reading, document: Document, kind: str, task_id: str) -> LetterContext:
     occasions = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
-    return next((occasion for occasion in reversed(occasions) if task_id in {"", occasion.task.id}), None) or abort(404)
+    return next(
+        (letter_context for letter_context in reversed(occasions) if task_id in {"", letter_context.task.id}), None
+    ) or abort(404)
 
 
-def _serve_draft(occasion: LetterContext, suffix: str) -> Response:
+def _serve_draft(letter_context: LetterContext, suffix: str) -> Response:
     with reading() as read:
-        order = build_letter_order(read, _with_form_input(read, occasion), site=composition().settings.printed_site_url)
-        if is_signature(occasion.task, occasion.document) and are_allowed(read.session, occasion.document, read.now):
+        order = build_letter_order(
+            read, _with_form_input(read, letter_context), site=composition().settings.printed_site_url
+        )
+        if is_signature(letter_context.task, letter_context.document) and are_allowed(
+            read.session, letter_context.document, read.now
+        ):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
     with RENDERING_LOCK:
         body = order.print(suffix)[0][suffix]
-    return serve_letter(occasion.document, occasion.kind, suffix, body, is_draft=order.facts.is_draft)
+    return serve_letter(letter_context.document, letter_context.kind, suffix, body, is_draft=order.facts.is_draft)
 
 
-def _with_form_input(read: Reading, occasion: LetterContext) -> LetterContext:
+def _with_form_input(read: Reading, letter_context: LetterContext) -> LetterContext:
     """Fill a draft letter from the task's form. Only the person who typed unsent input gets to see it."""
-    task = read.tasks.get(occasion.task.id)
+    task = read.tasks.get(letter_context.task.id)
     user = current_user
     draft = find_draft(read.session, task.id)
     values = {}
     with suppress(FormSchemaError):
         if (form := read_form(read, task)) is not None:
             typed = draft.typed if draft is not None and draft.person_id == user.person_id else None
-            if may_draft(user, occasion.document) and (
+            if may_draft(user, letter_context.document) and (
                 recorded := composition().panels.inputs(read, task, typed or {})
             ):
                 typed = {**(typed or {}), **{name: list(texts) for name, texts in recorded.items()}}
             values = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
     is_candidate = task.is_offered_to(user.person_id, user.actor.groups)
-    return replace(occasion, task=task, form_values=values, by=user.actor if is_candidate else None)
+    return replace(letter_context, task=task, form_values=values, by=user.actor if is_candidate else None)
 
 
-def _render_and_store(occasion: LetterContext, *, replaces: int | None = None, only_seal: bool = False) -> int:
+def _render_and_store(letter_context: LetterContext, *, replaces: int | None = None, only_seal: bool = False) -> int:
     """Render a letter in all formats, store it, and return the id of the stored copy."""
     site = composition().settings.printed_site_url
     with reading() as read:
         if only_seal:
-            order = resealing_order(read, occasion, site=site)
+            order = resealing_order(read, letter_context, site=site)
         else:
-            order = build_letter_order(read, occasion, anew=replaces is not None, site=site)
-    sealer = office_seal(composition().engine, composition().settings).sealer() if occasion.takes_seal else None
+            order = build_letter_order(read, letter_context, anew=replaces is not None, site=site)
+    sealer = office_seal(composition().engine, composition().settings).sealer() if letter_context.takes_seal else None
     with RENDERING_LOCK:
         files, style = order.print(*SUFFIXES, sealer=sealer)
     return transact(
-        lambda uow: store_letter(uow, occasion, files, (style.version, order.letterhead), replaces=replaces)
+        lambda uow: store_letter(uow, letter_context, files, (style.version, order.letterhead), replaces=replaces)
     )
 
 
@@ -187,11 +198,13 @@ def _serve_stored_letter(document: Document, copy_id: int, suffix: str) -> Respo
         stored = read.session.get_one(StoredLetter, copy_id)
         try:
             body = read_stored_letter(stored, suffix)
+        # The stored bytes no longer match their hash.
         except SealBroken:
             return damaged_file_response(stored.hashes[suffix])
     return serve_letter(document, LetterKind(stored.kind), suffix, body, is_draft=False)
 
 
 def _failed(document: Document, error: NotPrinted) -> Response:
+    # The category "late" is styled as an error.
     flash(describe_rendering_error(error.trouble, error.said, error.line, of_letters=True), "late")
     return redirect(url_for("papers.letters", **plan_url_arguments(document.plan_key)), code=303)

@@ -1,4 +1,8 @@
-"""Prepares an edition's generated documents and their errors for display."""
+"""Prepares an edition's generated documents and their errors for display.
+
+When an edition (a version of a plan) is submitted, a print job generates the official forms from its content file. The
+blueprint and the templates call these documents "papers".
+"""
 
 from __future__ import annotations
 
@@ -121,6 +125,7 @@ def load_generated_documents(session: Session, cycle: str, unit: str, file_id: i
 
 def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     """Return each template version that failed in a job, with its error message."""
+    # Each stored failure has a `PrintProblem` in "trouble" and its details in "said".
     failures = orjson.loads(job.troubles) if job is not None else ()
     return [
         (failure["version"], describe_rendering_error(failure["trouble"], failure["said"], failure["line"]))
@@ -128,15 +133,15 @@ def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     ]
 
 
-def describe_rendering_error(trouble: str, detail: str, line: int | None, *, of_letters: bool = False) -> str:
+def describe_rendering_error(problem: str, detail: str, line: int | None, *, of_letters: bool = False) -> str:
     """Return the error message for a failed version. Typst's own message is not translated."""
-    if trouble in LAYOUT_ERROR_PREFIXES:
+    if problem in LAYOUT_ERROR_PREFIXES:
         in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
         location = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
-        return f"{location} {_TROUBLES[trouble]} {detail}"
+        return f"{location} {_TROUBLES[problem]} {detail}"
     location = _("Line %(number)s of the template:", number=line) if line else ""
     return " ".join(
-        filter(None, (location, str(_TROUBLES[trouble]), f"({detail})" if trouble in _WITH_DETAILS else ""))
+        filter(None, (location, str(_TROUBLES[problem]), f"({detail})" if problem in _WITH_DETAILS else ""))
     )
 
 

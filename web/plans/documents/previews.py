@@ -91,6 +91,7 @@ def _preview_content(style: DocumentStyle, plan: str, form: Format | BookFormat)
             return str(_("This plan has not submitted any content that was written here. Choose another plan."))
         file = sealed[-1]
         manuscript = manuscript_of(read.session, file, site="", now=read.now)
+    # Without a verification code, the document is marked as a draft.
     preview_manuscript = replace(manuscript, styles=[style], imprint=replace(manuscript.imprint, code="", address=""))
     with RENDERING_LOCK:
         if isinstance(form, Format):

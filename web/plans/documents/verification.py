@@ -1,4 +1,7 @@
-"""The public page that checks a document by its printed code, or by the office seal on its file."""
+"""The public page that checks a document by its printed code, or by the office seal on its file.
+
+The code is the start of a hash and identifies an edition (version) of a plan. The office seal is a digital signature.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The routes for an edition's generated documents: progress, downloads, and recovery from failed printing."""
+"""The routes for an edition's generated documents: progress, downloads, and recovery from failed printing.
+
+The official forms and the plan book are generated from the content file of an edition (a version of a plan). URLs call
+them "papers". A manuscript is the data from which they are printed. `SealBroken` means that stored bytes no longer
+match their hash, whereas the office seal is a digital signature.
+"""
 
 from __future__ import annotations
 
@@ -99,12 +104,13 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
             with RENDERING_LOCK:
                 output = output.print(Format(form))[0]
         except NotPrinted as error:
+            # The category "late" is styled as an error.
             flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
             return redirect(documents.address(), code=303)
     return serve_document(file, name, Format(form).suffix, output)
 
 
-def _serve_annual_document(cycle: str, unit: str, file_id: int, paper: AnnualDocument) -> Response:
+def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document: AnnualDocument) -> Response:
     """Print a list or the briefs of an action plan, with the results and answers that are known today."""
     suffix = requested_format()
     project = request.args.get("project", "")
@@ -116,8 +122,8 @@ def _serve_annual_document(cycle: str, unit: str, file_id: int, paper: AnnualDoc
         edition = read.session.get_one(Edition, file.edition_id)
         annual = source.annual.with_replies(read.session, edition, day_of(read.now))
     with RENDERING_LOCK:
-        body, _style = source.print_annual(annual, lambda printer: printer.print(paper, suffix, project))
-    return serve_document(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
+        body, _style = source.print_annual(annual, lambda printer: printer.print(annual_document, suffix, project))
+    return serve_document(file, f"{annual_document.label(document.level)}.{suffix}", suffix, body)
 
 
 @blueprint.app_template_global()
@@ -239,6 +245,7 @@ def readable_earlier_books(file_id: int) -> Sequence[EarlierBook]:
 
 
 def _earlier_books(read: Reading, file: PlanFile) -> Sequence[EarlierBook]:
+    """Return the replaced copies of a book to the plan's own staff, auditors and administrators."""
     reader = reader_of(current_user.actor.capacity, read.session.get_one(Document, file.document_id))
     return earlier_books(read.session, file) if reader in {Reader.OWN, Reader.WATCHER} else ()
 

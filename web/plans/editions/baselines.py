@@ -1,4 +1,8 @@
-"""Links a baseline to its value in the data catalogue, for those who may open that catalogue."""
+"""Links a baseline to its value in the data catalogue, for those who may open that catalogue.
+
+A baseline is an indicator's starting value. It is typed in, or cites a value of a measure in the catalogue, which holds
+the statistics of a province or cluster.
+"""
 
 from __future__ import annotations
 

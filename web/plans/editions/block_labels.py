@@ -1,4 +1,7 @@
-"""Names the places in a chapter to which comparisons and comments refer."""
+"""Names the places in a chapter to which comparisons and comments refer.
+
+A chapter consists of blocks, such as paragraphs and tables. A live block is a chart, map or table drawn from data.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Lists where plans use a measure, as far as the signed-in person may read those plans."""
+"""Lists where plans use a measure, as far as the signed-in person may read those plans.
+
+A measure is a statistic in a data catalogue. A plan's indicator can take its baseline from one of the measure's series.
+"""
 
 from __future__ import annotations
 
@@ -51,6 +54,7 @@ def citing_uses(
 def _indicators(
     read: Reading, catalogue: str, names_by_measure: Mapping[int, Collection[str]]
 ) -> Iterator[tuple[Document, Edition, PlanFile, Item[Indicator]]]:
+    """Yield the indicators that use these measures, from the newest readable edition of each recent plan."""
     for document, contents in recent_plans(read.session, catalogue).items():
         try:
             for edition, file in readable_among(read, require_visible_plan(read, current_user, document), contents)[
@@ -65,6 +69,7 @@ def _indicators(
 
 
 def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
+    """Return the series that an indicator links to or, without a link, the yearly total for its area."""
     if body.measure:
         return None if body.measure.calculation else body.measure.series
     area = body.area or measure.catalogue

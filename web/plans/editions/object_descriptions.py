@@ -1,4 +1,8 @@
-"""Describes a plan's content objects as labelled facts and figures."""
+"""Describes a plan's content objects as labelled facts and figures.
+
+A content object (`Item`) is one part of a plan, such as a chapter, indicator or project, and has its fields in `body`.
+A fact is a label with a text, and figures are values by year. A satang is a hundredth of a baht.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Builds the totals, objects and findings for the page of an edition's content, with long lists paginated."""
+"""Builds the totals, objects and findings for the page of an edition's content, with long lists paginated.
+
+An edition is a version of a plan. A finding is a problem that an automatic check found, and `Gap` lists its kinds.
+Amounts are in satang, the hundredth of a baht.
+"""
 
 from __future__ import annotations
 

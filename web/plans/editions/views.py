@@ -1,4 +1,4 @@
-"""The page that shows an edition's content to users who may download its content file."""
+"""The page that shows the content of an edition (a version of a plan) to users who may download it."""
 
 from __future__ import annotations
 
@@ -46,6 +46,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         try:
             content_bytes = bytes_of(read.session, file)
             content, findings = check_content_file(read.session, file, content_bytes)
+        # The stored content no longer matches its hash.
         except SealBroken:
             return respond_to_damaged_file(file)
     if request.args.get("part") == "archive":

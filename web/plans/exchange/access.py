@@ -1,4 +1,8 @@
-"""The rows of the access table for sealed files."""
+"""The rows of the access table for sealed files, the digitally signed PDFs that installations exchange.
+
+`plan_lines` names the users who are allowed on their own plan, and their response to a request without parameters:
+`UNKNOWN` is "not found", and `CHECKED` is a validation error.
+"""
 
 from __future__ import annotations
 

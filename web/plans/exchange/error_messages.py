@@ -1,4 +1,4 @@
-"""The messages for the error codes of sealed files."""
+"""The messages for the error codes of sealed files, the digitally signed PDFs that installations exchange."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The forms that issue a sealed file and that import one."""
+"""The forms that issue a sealed file and that import one.
+
+A sealed file is a digitally signed PDF that carries plan data to another installation. A `Dispatch` is one thing that a
+plan can send, with its recipient.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ class IssueForm(Form):
 
 
 class SealedFileField(FileField):
-    """Verifies a file before anything is stored, and keeps only its sealed revision."""
+    """Verifies a file before anything is stored, and keeps only the part that its signature covers."""
 
     def __init__(self, plan_key: str) -> None:
         super().__init__("file", _("Sealed PDF file"), photographs=False, accept=".pdf")

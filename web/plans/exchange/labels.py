@@ -10,7 +10,7 @@ from workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:
-    """Return the label for a sealed file's contents."""
+    """Return the label for a file's contents: an edition of a plan, offered projects, or the answers to them."""
     if kind == PackageKind.EDITION:
         return str(_("Edition %(number)s", number=edition))
     return str(_("Offers to the cluster") if kind == PackageKind.OFFERS else _("The cluster's answers"))

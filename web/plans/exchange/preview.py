@@ -1,4 +1,8 @@
-"""Describes a sealed file to the planner who imports it and to the person who confirms."""
+"""Describes a sealed file to the planner who imports it and to the person who confirms.
+
+A sealed file is a digitally signed PDF from another installation. It carries the projects that a province offers for
+its cluster's plan, the cluster's answers, or an edition (version) of a plan.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
     """Describe a file's contents and the effect of importing it."""
     package = command.package
     document = get_document(read.session, command.plan_key)
+    # Once a file is imported, it is no longer newer than the last import.
     is_pending = is_newest(read.session, document, package)
     facts = [
         (_("Sealed PDF file"), incoming_label(package.kind, package.edition_number, package.sender)),

@@ -1,4 +1,7 @@
-"""Adds a link to the sealed files to tasks that wait for a letter between a province and its cluster."""
+"""Adds a link to the sealed files to tasks that wait for a letter between a province and its cluster.
+
+A sealed file is a digitally signed PDF that carries plan data between installations.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The page on which a plan issues and imports sealed files."""
+"""The page on which a plan issues and imports sealed files.
+
+A sealed file is a digitally signed PDF for another installation. It carries the projects that a province offers for its
+cluster's plan, the cluster's answers, or an edition (version) of a plan. A second person confirms each import.
+"""
 
 from __future__ import annotations
 
@@ -175,7 +179,10 @@ def edition(cycle: str, unit: str) -> str:
 
 
 def _rehearse(form: ImportForm) -> int | None:
-    """Try the import. If the file already awaits confirmation, return the number of that request instead."""
+    """Try the import in a transaction that is rolled back.
+
+    If the file already awaits confirmation, return the number of that request instead.
+    """
     with reading() as read:
         if waiting := form.command().waiting_request(read):
             return waiting.id
@@ -194,6 +201,7 @@ def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
         "page": page,
         "latest": latest,
         "outdated": {file.id for file in files if file.id in latest and is_outdated(read.session, document, file)},
+        # A file has no size until it is printed.
         "jobs": {file.id: ExchangePrinter.find(read.session, str(file.id)) for file in files if not file.size},
         "is_planner": _is_planner(document),
         "letter_is_due": any(waiting_letter_task(read, document, cluster) for cluster in clusters),

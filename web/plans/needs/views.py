@@ -35,6 +35,7 @@ def adopt(cycle: str, unit: str) -> Response:
     uid = request.form.get("need", "")
     is_adopted = transact(lambda uow: adopt_agency_need(uow, plan_key, uid))
     if not is_adopted:
+        # The category "due" is styled as a warning.
         flash(_("Nothing has been changed."), "due")
     anchor = uid if is_adopted else None
     return redirect(url_for(".index", cycle=cycle, unit=unit, page=int_cursor("page"), _anchor=anchor), code=303)

@@ -1,6 +1,7 @@
 """Adds a body's earlier meetings and its other waiting agendas to its decision form.
 
-The form proposes the latest meeting, and asks for confirmation if the entered meeting has already decided on a plan.
+A body is a reviewing committee, and an agenda is its task of deciding on one batch of plans. The form proposes the
+latest meeting, and asks for confirmation if the entered meeting has already decided on a plan.
 """
 
 from __future__ import annotations

@@ -27,6 +27,7 @@ from workflows.plans.schedule.cycles import due_row
 _ASSIGNING: Final = ("provincial-plan", "work_plan")
 _CLOSING: Final = ("provincial-plan", "close_collection")
 _STEP: Final = "data_returns"
+# The national planning agency sets the dates of a cycle.
 _SETS_DATES: Final = "nesdc@TH"
 _POLICY: Final = Authority(Directory())
 

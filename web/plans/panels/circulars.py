@@ -1,4 +1,4 @@
-"""The panel that lists the plans in a circular, each with the Cabinet's resolution."""
+"""The panel that lists the plans in a circular, the official letter that announces the Cabinet's resolutions."""
 
 from __future__ import annotations
 

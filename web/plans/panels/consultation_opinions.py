@@ -1,4 +1,8 @@
-"""The further pages of a consultation round's opinions. The plan's page shows only the first."""
+"""The further pages of a consultation round's opinions. The plan's page shows only the first.
+
+These are the opinions of invited offices and those spoken at the meeting. Partners, which are outside organisations, do
+not see who gave them.
+"""
 
 from __future__ import annotations
 

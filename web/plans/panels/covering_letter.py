@@ -18,5 +18,6 @@ def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "") if is_open_signature else None
     if document is None:
         return None
+    # If the national reviewers do not use this installation, the office must send the letter itself.
     dispatch = dispatch_instruction(task.due_at) if served_unit_code(read.session) != NATION else ""
     return Contribution("plans/slots/covering.html", {"dispatch": dispatch})

@@ -1,4 +1,8 @@
-"""Shows the invitation letter and its recipients to its signer and to the staff who send it."""
+"""Shows the invitation letter and its recipients to its signer and to the staff who send it.
+
+The letter invites organisations to the meeting of a consultation round on a draft plan. Partners are outside
+organisations with limited access to the plan.
+"""
 
 from __future__ import annotations
 
@@ -81,23 +85,24 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "") if applies else None
     if document is None:
         return None
-    meeting_call = read_invitation_details(
+    details = read_invitation_details(
         read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None
     )
-    planned = meeting_call.planned
-    if not planned or (task.completed_by and is_before_adoption(read.session, task.id)):
+    meeting_answers = details.planned
+    # No letter exists for a meeting that was held before the unit began to use the application.
+    if not meeting_answers or (task.completed_by and is_before_adoption(read.session, task.id)):
         return None
     invited: dict[str, str] = {}
-    for row in rows(planned.get("invitations")):
+    for row in rows(meeting_answers.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # A name that is listed twice is invited once.
-    context = {"hides_names": is_partner(document), "count": len(invited), "note": text(planned, "comment")}
-    load = partial(_letter, read, task, document, meeting_call, invited)
+    context = {"hides_names": is_partner(document), "count": len(invited), "note": text(meeting_answers, "comment")}
+    load = partial(_letter, read, task, document, details, invited)
     return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")), load)
 
 
 def _letter(
-    read: Reading, task: Task, document: Document, meeting_call: InvitationDetails, invited: dict[str, str]
+    read: Reading, task: Task, document: Document, details: InvitationDetails, invited: dict[str, str]
 ) -> dict[str, object]:
     """Return the context of `plans/_letter.html`."""
     signed_letter = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
@@ -106,14 +111,16 @@ def _letter(
     with force_locale(_LETTER_LOCALE):
         signature = _signature(read, task)
     at = task.ended_at or read.now
-    occasion = LetterContext(
+    letter_context = LetterContext(
         kind=LetterKind.INVITATION, document=document, task=task, form_values=signer_answers, by=None, at=at
     )
-    fields, blocks = wording_of(read, occasion)
+    # The fields have Thai names: number, sending office, responsible office, contact and coordinator.
+    fields, blocks = wording_of(read, letter_context)
     return {
+        # The language of the letter.
         "spoken": _LETTER_LOCALE,
         "number": fields["เลขที่"] if text(signer_answers, "document_number") else "",
-        "dated": meeting_call.dated if signer_answers else None,
+        "dated": details.dated if signer_answers else None,
         "sender": fields["ส่วนราชการ"],
         "blocks": blocks,
         "foot": [fields[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if fields[name]],

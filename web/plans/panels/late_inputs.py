@@ -1,4 +1,8 @@
-"""The panel that shows a cluster's accepted late inputs to its drafters and reviewers."""
+"""The panel that shows a cluster's accepted late inputs to its drafters and reviewers.
+
+A late input, or addendum, is a province's contribution that reached its cluster after the cut-off date. One that was
+accepted after an edition was sealed (made read-only) cannot be in that edition.
+"""
 
 from __future__ import annotations
 
@@ -19,16 +23,18 @@ from workflows.plans.queries.registers import InputView
 from workflows.plans.states import InputState
 
 
-def accepted_inputs_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | None) -> Contribution | None:
+def accepted_inputs_panel(
+    read: Reading, task: Task, page: PlanPage, decided_edition: int | None
+) -> Contribution | None:
     """Return the panel for an open task, naming the inputs that were accepted after its edition was sealed."""
     accepted = [row for row in page.inputs if row.state == InputState.ACCEPTED]
     writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
     is_national = task.business_key != page.summary.plan_key
-    decides = decides_on is not None and (is_national or task.element_id in DECIDING)
+    decides = decided_edition is not None and (is_national or task.element_id in DECIDING)
     if not accepted or task.ended_at is not None or not (writes or decides):
         return None
     document = get_document(read.session, page.summary.plan_key)
-    number = decides_on if decides_on is not None else last_submitted_number(read.session, document)
+    number = decided_edition if decided_edition is not None else last_submitted_number(read.session, document)
     edition = find_edition(read.session, document, number) if number is not None else None
     sealed_at = edition.sealed_at if edition is not None else None
     accepted_after_seal = [

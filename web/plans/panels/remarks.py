@@ -1,4 +1,7 @@
-"""The panel that shows a plan's remarks to the drafters who answer them and to its reviewers."""
+"""The panel that shows a plan's remarks to the drafters who answer them and to its reviewers.
+
+A remark is a comment from a deciding body (a committee or signer), which a later edition of the plan must answer.
+"""
 
 from __future__ import annotations
 
@@ -44,16 +47,21 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
         title = _("Remarks on the plan and their status")
     else:
         title = ngettext("%(num)d remark to answer", "%(num)d remarks to answer", unanswered)
+    # A pinned remark is about one object of the plan.
     is_pinned = any(entry.remark.about for plan in plans for entry in plan.remarks)
     context = {
         "plans": plans,
         "editions": editions_for_task(read.session, task) if is_pinned else {},
         "due": sum(len(plan.unanswered) for plan in plans),
+        # Whether the remarks bear on what the user has to do in this task.
         "matters": task.ended_at is None and (decides or (task.process_id, task.element_id) in SENDING_STEPS),
+        # The statuses to list.
         "standings": _UNANSWERED if announces else tuple(RemarkStatus),
         "are_many": len(keys) > 1,
         "announces": announces,
+        # Whether this step may leave the plan unrevised.
         "may_keep": stage == "review_decision" or task.element_id == "sign_unchanged",
+        # The cycle and unit of the plan in which the user can answer.
         "answers_in": document.plan_key.split("/") if document is not None and drafts else None,
     }
     return Contribution("plans/slots/remarks.html", context, title)

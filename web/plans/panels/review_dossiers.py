@@ -1,4 +1,7 @@
-"""Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda."""
+"""Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda.
+
+A body is a committee or signer, and a dossier is its briefing on one plan. `sight()` says which plans the user may see.
+"""
 
 from __future__ import annotations
 
@@ -79,12 +82,13 @@ def deciding_body(task: Task) -> str:
 
 
 def _has_rows(task: Task) -> bool:
+    """Return whether a national task covers several plans. Screening one plan has the variable "arrival"."""
     return task.process_id == REVIEW and not task.variables.get("arrival")
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     editions = ((presented.plan_key, presented.edition) for presented in editions_shown_by_task(read.session, task))
-    # A custom step may ask a partner.
+    # Outside national review, a custom step may go to a partner, so files are filtered by the user's position.
     capacity = None if task.process_id == REVIEW else current_user.actor.capacity
     return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
 

@@ -1,4 +1,12 @@
-"""The task page's panels about a plan, with the current form variables and the names of task subjects."""
+"""The task page's panels about a plan, with the current form variables and the names of task subjects.
+
+A panel function returns a `Contribution`, which is a template with its context, or None if it does not apply. `details`
+names the detail views of the task page to which it contributes. Live variables are recalculated whenever a form is
+shown, and `QUESTIONS` among them are confirmations that the form asks for particular answers.
+
+An edition is a version of a plan. Opinions come from its public consultation, and remarks from its reviewers. An
+addendum is a province's late input to its cluster's plan.
+"""
 
 from __future__ import annotations
 
@@ -131,7 +139,7 @@ def _unamended_questions(read: Reading, task: Task) -> Mapping[str, object]:
     numbers = [
         number
         for number in find_unamended_editions(read.session, task.instance_id)
-        # That case requires a reason.
+        # With a newer draft, the form requires a reason instead.
         if document is not None and not has_newer_draft(read.session, document, number)
     ]
     return {QUESTIONS: [question("edition", warning, edition=str(number)) for number in numbers]}
@@ -328,6 +336,7 @@ def written_slots(read: Reading, task: Task) -> Contribution | None:
     opinions = rounds[-1].opinions if rounds else ()
     if not opinions:
         return None
+    # `spoken` is the total, whereas `opinions` is only the first page.
     title = str(_("Opinions that were already sent online (%(count)s)", count=rounds[-1].spoken))
     return Contribution(
         "plans/slots/written.html", {"opinions": opinions, "is_sample": len(opinions) < rounds[-1].spoken}, title
@@ -353,7 +362,7 @@ def plan_status_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def safe_date_slots(read: Reading, task: Task) -> Contribution | None:
-    """Return the panel with an open task's latest safe date, if the user may see its plan."""
+    """Return the panel with the last day on which an open task can end without the plan missing a deadline."""
     safe = safe_date_of(read, task) if task.ended_at is None and _view(read, task) is not None else None
     return Contribution("plans/slots/safe_date.html", {"safe": safe, "today": day_of(read.now)}) if safe else None
 
@@ -368,6 +377,7 @@ def inputs_slots(read: Reading, task: Task) -> Contribution | None:
     if task.element_id == "settle_addendum":
         inputs = tuple(row for row in inputs if row.province == sender_of(task))
         carried_over = ()
+    # In these tasks, the inputs are the main subject.
     is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
     context = {"inputs": inputs, "kept": carried_over, "is_subject": is_subject}
     return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))

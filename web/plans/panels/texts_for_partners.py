@@ -1,4 +1,7 @@
-"""Adds a notice to the forms whose texts partners read, and checks those texts for names and numbers."""
+"""Adds a notice to the forms whose texts partners read, and checks those texts for names and numbers.
+
+Partners are outside organisations that are consulted on a plan. They must not see personal data.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The rows of the access table for recording from paper."""
+"""The rows of the access table for recording from paper.
+
+The table states the response that each user gets on each route. `ExpectedResponse.UNKNOWN` means "not found", and
+`CHECKED` means allowed but invalid.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,10 @@ def plan_lines(
     *,
     anywhere: frozenset[str] = NOBODY,
 ) -> tuple[AccessLine, ...]:
-    """Return the access rows for the user's own plan and for the plans of other provinces."""
+    """Return the access rows for the user's own plan and for the plans of other provinces.
+
+    `own_plan_users` get `answer` on their own plan, and the users in `anywhere` get it on every plan.
+    """
     allowed = {
         AccessTarget.OWN_PLAN: own_plan_users | anywhere,
         AccessTarget.NEIGHBOURS_PLAN: anywhere,

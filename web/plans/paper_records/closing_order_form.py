@@ -1,4 +1,8 @@
-"""The form for an order that shortens a comment period, online or from paper, and its description."""
+"""The form for an official order that shortens the public comment period of a consultation round.
+
+The signer gives the order online, or a secretary records it from paper. A second person confirms a paper record, and
+sees the description that this module registers.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
     with reading() as read:
         round_ = get_round(read.session, round_key)
         closes = check_order(round_, form.order(), read.now)
+        # The confirmation page sends back, in this field, the closing time that it showed.
         if request.form.get(MARK) == closes.isoformat():
             return None
         return render_template(

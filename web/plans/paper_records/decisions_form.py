@@ -1,4 +1,8 @@
-"""The form for a letter that reports decisions of national bodies, and its description."""
+"""The form for a letter that reports the decisions of national bodies (committees) on a plan.
+
+A second person confirms the record, and sees the description that this module registers. `earlier_command` prefills the
+form from a previous request.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ from workflows.plans.paper_records.external_decisions import (
 )
 from workflows.plans.states import FORWARD
 
+# The fields of each body's section, in the order of the fields of `ReportedDecision`.
 _PARTS = ("outcome", "date", "observations", "reason", "meeting")
 
 
@@ -80,6 +85,7 @@ class DecisionsForm(ApprovalForm):
     def _add_section(self, body: DecisionBody, outcome_labels: Mapping[DecisionOutcome, str]) -> None:
         group = Group(label(BODIES, body))
         outcomes = {str(outcome): translated(outcome_label) for outcome, outcome_label in outcome_labels.items()}
+        # `one_of` keeps a field that is only sometimes required from being labelled as optional.
         fields: dict[str, FormField[Any]] = {
             "outcome": Choice(_("Outcome"), outcomes, required=False, one_of=True),
             "date": Day(_("Date of the decision"), required=False, within=RECENT_PAST, one_of=True),

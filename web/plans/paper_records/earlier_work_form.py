@@ -1,4 +1,8 @@
-"""The form for the stages that were done before adoption, and its description."""
+"""The form for the stages of a plan that were done before the office adopted the application.
+
+A second person confirms the record, and sees the description that this module registers. `earlier_command` prefills the
+form from a previous request.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +75,7 @@ class EarlierWorkForm(ApprovalForm):
 
     def _add_section(self, stage: str) -> None:
         group = Group(_STAGES[stage])
+        # `one_of` keeps a field that is only sometimes required from being labelled as optional.
         self.add(f"{stage}_date", Day(_("Actual date"), required=False, within=RECENT_PAST, one_of=True, group=group))
         if stage in _FILES:
             self.add(f"{stage}_file", Upload(_FILES[stage], required=False, photographs=stage != "draft"))

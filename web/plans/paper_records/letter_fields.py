@@ -31,7 +31,7 @@ MAX_COPIED_TEXT_LENGTH: Final = 20_000
 class ScanField(FileField):
     """A file field that also accepts a PDF with embedded data if its office seal is valid.
 
-    Only the sealed revision of such a PDF is stored.
+    The office seal is a digital signature, and only the part of the PDF that it covers is stored.
     """
 
     @override

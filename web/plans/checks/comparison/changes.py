@@ -1,4 +1,9 @@
-"""Describes how content objects changed between editions, for pinned remarks and lists of changes."""
+"""Describes how content objects changed between editions, for pinned remarks and lists of changes.
+
+An edition is a version of a plan, whose content objects are its chapters, projects and so on. A reviewer can pin a
+remark to one object: `about` is that object's uid, `raised_on` the remark's edition, and `closed_in` the edition that
+answered it. A redline is a word-by-word comparison. Amounts are in satang, the hundredth of a baht.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +75,7 @@ class OpenedEdition:
 
     content: Content
     file_id: int
-    is_theirs: bool = False  # the person may edit it
+    is_theirs: bool = False
 
     def address(self, uid: str) -> str:
         """Return the URL at which the person edits or reads an object, or "" if it does not exist."""
@@ -93,7 +98,7 @@ class ChangeOfObject:
     address: str
     act: ChangeAction | None = None  # None if the object is unchanged
     old_name: str = ""  # set if the object was renamed
-    before: int | None = None  # satang
+    before: int | None = None  # The requested budget before and after.
     after: int | None = None
     fields: Sequence[str] = ()  # the labels of the fields that changed
     is_compared: bool = True  # false if there is no earlier version that this reader may see
@@ -265,7 +270,7 @@ def left_untouched(document: Document, number: int) -> list[ObservationView]:
     """Return the remarks pinned before an edition whose objects that edition did not change."""
     pinned = (remark for remarks in remarks_until(document, number).values() for remark in remarks)
     earlier = (remark for remark in pinned if (remark.document_id, remark.raised_on) != (document.id, number))
-    # Promises are due next year.
+    # Promises made in this plan's consultation are not due until next year.
     due = (remark for remark in earlier if (remark.document_id, remark.body) != (document.id, PROMISED_IN))
     return [remark for remark in due if is_untouched(remark, document.plan_key, number)]
 

@@ -33,7 +33,7 @@ _MAX_DIGITS: Final = 9
 
 
 class ComparisonBaseline(NamedTuple):
-    """The content with which an edition is compared. `called` is its label and `written` its bytes."""
+    """The content with which an edition (a version of a plan) is compared."""
 
     key: str  # identifies the baseline in a URL
     called: str

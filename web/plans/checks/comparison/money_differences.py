@@ -29,7 +29,7 @@ class BudgetChangeRow(NamedTuple):
 
     @property
     def more(self) -> int:
-        """The difference."""
+        """The increase in satang, which is negative for a cut."""
         return (self.after or 0) - (self.before or 0)
 
 

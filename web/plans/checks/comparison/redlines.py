@@ -1,4 +1,8 @@
-"""Compares two versions of a content object, its texts word by word and its figures year by year."""
+"""Compares two versions of a content object, its texts word by word and its figures year by year.
+
+A content object is a part of a plan, such as a chapter or project. The result is a redline, which marks what was
+removed and added.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +58,7 @@ class Redline:
 
 
 def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> list[Redline]:
-    """Return the redlines of an object and, for a project or with `below`, of its parts that differ."""
+    """Return the redlines of an object and, for a project or if `with_parts` is set, of its parts that differ."""
     sides = [side for side in (new, old) if uid in side.items]
     includes_parts = below or any(isinstance(side.items[uid].body, Project) for side in sides)
 
@@ -85,6 +89,7 @@ def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_obje
     if old_object is not None and new_object is not None:
         if (old_object.parent, old_object.body) == (new_object.parent, new_object.body):
             return redline
+        # Plans for different periods are compared by the year's position in the period.
         if year_shift := years_later(old, new):
             old_object = replace(old_object, body=shift_years(old_object.body, year_shift))
     before = _texts_by_label(old, old_object)

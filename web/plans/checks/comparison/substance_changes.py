@@ -1,4 +1,8 @@
-"""Assesses whether a change to a plan is substantive, for its drafters and its reviewers."""
+"""Assesses whether a change to a plan is substantive, for its drafters and its reviewers.
+
+A substantive change needs a new public consultation. The assessment compares an edition (version) with earlier ones,
+called baselines.
+"""
 
 from __future__ import annotations
 

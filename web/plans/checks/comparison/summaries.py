@@ -1,4 +1,8 @@
-"""Summarises the changes between two versions in sentences, and explains whether they are substantive."""
+"""Summarises the changes between two versions in sentences, and explains whether they are substantive.
+
+A substantive change needs a new public consultation. A `ChangedShare` compares the `changed` amount with a total (`of`)
+and a threshold. Amounts are in satang, the hundredth of a baht.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The pages that compare an edition with earlier content, as a whole or for one object."""
+"""The pages that compare an edition (a version of a plan) with earlier content, as a whole or for one object.
+
+The earlier content is the baseline, and a redline is a word-by-word comparison.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +43,7 @@ def compare_newest(cycle: str, unit: str) -> Response:
     with reading() as read:
         editions = readable_contents(read, load_workspace(read, cycle, unit, false()).document)
     if not editions:
+        # The category "due" is styled as a warning.
         flash(_("Nothing is written here yet."), "due")
         return redirect(url_for("writing.index", cycle=cycle, unit=unit), code=303)
     return redirect(url_for("findings.compare", cycle=cycle, unit=unit, file_id=editions[-1][1].id), code=303)
@@ -56,14 +60,14 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
-        sides = BaselineFinder(read, document, edition, file)
-        if url := _url_of_chosen_pair(document, edition, sides):
+        finder = BaselineFinder(read, document, edition, file)
+        if url := _url_of_chosen_pair(document, edition, finder):
             return redirect(url, code=303)
         try:
             content_bytes = bytes_of(read.session, file)
         except SealBroken:
             return respond_to_damaged_file(file)
-        earlier = sides.earlier(parameters.get("since", ""))
+        baseline = finder.earlier(parameters.get("since", ""))
         page_url = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
         context: dict[str, Any] = {
             "document": document,
@@ -71,20 +75,21 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
             "file": file,
             "cycle": cycle,
             "unit": unit,
-            "sides": sides,
-            "earlier": earlier,
-            "here": partial(page_url, since=earlier.key) if earlier else page_url,
+            "sides": finder,
+            "earlier": baseline,
+            # Builds URLs of this page that keep the baseline.
+            "here": partial(page_url, since=baseline.key) if baseline else page_url,
         }
-        if earlier is not None:
+        if baseline is not None:
             context |= (
-                _object_context(earlier, content_bytes)
+                _object_context(baseline, content_bytes)
                 if "about" in parameters
-                else _edition_context(read, document, file, earlier, content_bytes)
+                else _edition_context(read, document, file, baseline, content_bytes)
             )
         is_fragment = bool(request.headers.get("HX-Request"))
         page = render_template("findings/_compared.html" if is_fragment else "findings/compare.html", **context)
-    if earlier and earlier.file and parameters.keys() & {"about", "whole"}:
-        log_file_access(earlier.file, FileAccessMethod.COMPARED, is_continuation=True)
+    if baseline and baseline.file and parameters.keys() & {"about", "whole"}:
+        log_file_access(baseline.file, FileAccessMethod.COMPARED, is_continuation=True)
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(parameters.keys() & {"page", "about", "whole"}))
     return make_response(page)
 
@@ -109,9 +114,9 @@ def proof_address(remark: ObservationView) -> str:
     return url_for("findings.compare", file_id=new.id, **parameters)
 
 
-def _url_of_chosen_pair(document: Document, edition: Edition, sides: BaselineFinder) -> str:
+def _url_of_chosen_pair(document: Document, edition: Edition, finder: BaselineFinder) -> str:
     """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
-    numbers = {str(number): number for number in sides.own}
+    numbers = {str(number): number for number in finder.own}
     since = request.args.get("since", "")
     until = numbers.get(request.args.get("edition", ""), edition.number)
     if numbers.get(since, 0) > until:
@@ -119,25 +124,26 @@ def _url_of_chosen_pair(document: Document, edition: Edition, sides: BaselineFin
     if until == edition.number and since == request.args.get("since", ""):
         return ""
     return url_for(
-        "findings.compare", **plan_url_arguments(document.plan_key), file_id=sides.own[until][1].id, since=since
+        "findings.compare", **plan_url_arguments(document.plan_key), file_id=finder.own[until][1].id, since=since
     )
 
 
-def _object_context(earlier: ComparisonBaseline, content_bytes: bytes) -> dict[str, Any]:
+def _object_context(baseline: ComparisonBaseline, content_bytes: bytes) -> dict[str, Any]:
     uid = request.args["about"]
-    old, new = read_object_versions(earlier.written, content_bytes, uid)
+    old, new = read_object_versions(baseline.written, content_bytes, uid)
     content_object = new.items.get(uid) or old.items.get(uid)
     object_redlines = redlines(old, new, uid, below="below" in request.args)
     return {"about": uid, "name": name_of(content_object) if content_object else "", "found": object_redlines}
 
 
 def _edition_context(
-    read: Reading, document: Document, file: PlanFile, earlier: ComparisonBaseline, content_bytes: bytes
+    read: Reading, document: Document, file: PlanFile, baseline: ComparisonBaseline, content_bytes: bytes
 ) -> dict[str, Any]:
-    compared = compare_content_files(earlier.written, content_bytes)
+    """Return the context for a whole edition. "proposed" assesses whether the changes are substantive."""
+    compared = compare_content_files(baseline.written, content_bytes)
     if request.headers.get("HX-Request"):
-        proposed = assess_edition(read, document, read.session.get_one(Edition, file.edition_id))
-        return {"changes": differences(read, document, compared, file.id, ()), "proposed": proposed}
+        assessment = assess_edition(read, document, read.session.get_one(Edition, file.edition_id))
+        return {"changes": differences(read, document, compared, file.id, ()), "proposed": assessment}
     pagination = offset_page("page", len(compared.changes))
     listed = pagination.slice(sorted(compared.changes, key=lambda change: ACTION_ORDER.index(change.act)))
     return {
