@@ -316,9 +316,8 @@ def _render_documents(
     still_open: str = "",
 ) -> str:
     with reading() as read:
-        offered = serialise_shown_editions(
-            selectable_editions(read.session, key)
-        )  # Read first, so the list is at least as recent.
+        # The hashes are read first, so that the displayed list is at least as recent.
+        offered = serialise_shown_editions(selectable_editions(read.session, key))
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         return render_template(
             "plans/_documents.html",

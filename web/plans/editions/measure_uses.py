@@ -57,9 +57,8 @@ def _indicators(
     """Yield the indicators that use these measures, from the newest readable edition of each recent plan."""
     for document, contents in recent_plans(read.session, catalogue).items():
         try:
-            for edition, file in readable_among(read, require_visible_plan(read, current_user, document), contents)[
-                -1:
-            ]:
+            visible_plan = require_visible_plan(read, current_user, document)
+            for edition, file in readable_among(read, visible_plan, contents)[-1:]:
                 for measure_id, names in names_by_measure.items():
                     own_names = names if document.unit == catalogue else ()
                     for indicator in indicators_using(read.session, edition, file, measure_id, own_names):

@@ -56,10 +56,8 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     render_row = get_template_attribute("plans/_dossier.html", "in_row")
     dossiers = _dossiers(read, task)
     contents = [file.id for dossier in dossiers for file in dossier.files if file.role == FileRole.CONTENT]
-    for register in (
-        PRINTINGS,
-        GENERATED_DOCUMENTS,
-    ):  # Each row links to its printed forms, so read them for all rows at once.
+    # Each row links to its printed forms, so read them for all rows at once.
+    for register in (PRINTINGS, GENERATED_DOCUMENTS):
         register.of_each(read.session, contents)
     return {dossier.plan_key: render_row(dossier, _unit_responses(read, dossier)) for dossier in dossiers}
 
