@@ -1,4 +1,7 @@
-"""Declares the budget, annual action plans, monitoring and evaluation to the web application."""
+"""Declares the budget, annual action plans, monitoring and evaluation to the web application.
+
+The number in `Ordered` sorts an entry among those of all areas.
+"""
 
 from __future__ import annotations
 

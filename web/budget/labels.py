@@ -46,6 +46,7 @@ MILESTONES: Final[dict[str, LazyString]] = {
     Milestone.FINISHED: _l("Work finished"),
     Milestone.STOPPED: _l("Stopped permanently"),
 }
+# The style of each status: "late" marks a problem, "due" a warning and "done" a success.
 STATUS_TONES: Final[Mapping[str, str]] = {
     ProjectStatus.LATE: "late",
     ProjectStatus.STALE: "due",

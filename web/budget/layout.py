@@ -110,13 +110,16 @@ _SECTIONS: Final[dict[str, Loader]] = {}
 
 
 def year_frame(read: Reading, year_id: int, *, whole: bool = True) -> YearFrame:
-    """Return the frame of a year that the user may read. Any other year results in a 404."""
+    """Return a year with the user's permissions, or respond with 404 if the user may not read it.
+
+    Without `require_full_access`, owning one of the year's projects is enough.
+    """
     access = current_access(BudgetAccess)
     return YearFrame(readable_year(read.session, year_id, access, whole=whole), access)
 
 
 def writable_frame(read: Reading, year_id: int) -> YearFrame:
-    """Return the frame of a year whose ledger the user may edit. Read-only users get a 403."""
+    """Return a year whose ledger the user may edit, with the user's permissions. Read-only users get a 403."""
     frame = year_frame(read, year_id)
     frame.access.require_write(frame.year.unit)
     return frame

@@ -1,4 +1,8 @@
-"""The pages about action plans and fiscal years that the search offers."""
+"""The pages about action plans and fiscal years that the search offers.
+
+Each `Subpage` has an endpoint and optional English and Thai keywords. A group's target function chooses the plan or
+year to which its pages link, or returns None to hide them.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """The access table's entries for evaluations.
 
 Users who may read a unit's ledger may read its evaluations. Only the unit sees how its next plan responds to them.
+
+Each `AccessLine` states the response by role for one kind of object, and then the response for everyone else.
+`FAR_PLAN` is a plan in another region. The response `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid
+input).
 """
 
 from __future__ import annotations

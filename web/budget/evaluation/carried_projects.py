@@ -1,4 +1,7 @@
-"""The page on which a planner chooses, by their results, which projects of the previous plan to continue."""
+"""The page on which a planner chooses, by their results, which projects of the previous plan to continue.
+
+A one-off work, such as a building, does not recur, so it needs no money once it is finished or under contract.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +58,9 @@ class CarryForm(Form):
         session = read.session
         draft = content_of(session, document)
         self.offers: list[CarryCandidate] = []
+        # Whether the draft is still empty.
         self.begins_plan = False
+        # False for a yearly revision, which covers the same five years as the previous plan.
         self.is_new_period = False
         if not can_carry_over(session, document):
             self.change("uid", required=True)

@@ -105,7 +105,8 @@ def previous_results_of(document: Document, uids: Iterable[str]) -> dict[str, Pr
     with current_or_new_reading() as read:
         try:
             return previous_results(read.session, document, day_of(read.now), set(uids))
-        except SealBroken:  # The seal monitor reports a damaged plan, which must not stop work on the next one.
+        # A plan that fails its hash check is reported elsewhere, and must not stop work on the next one.
+        except SealBroken:
             return {}
 
 

@@ -1,4 +1,4 @@
-"""The form for one judgement or lesson."""
+"""The form for one note of an evaluation: a judgement of a development issue, or a lesson for the next plan."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ class NoteForm(EditForm[EvaluationNote | None]):
 
     about: Choice[str] = Choice(_l("Lesson about"))
     text = LongText(_l("Evaluators’ judgement"), limit=MAX_TEXT, height=5)
+    # The note's revision, which only older clients send.
     seen = LegacyRevision()
 
     def __init__(self, view: EvaluationView, key: str, *, is_lesson: bool) -> None:

@@ -1,4 +1,8 @@
-"""Loads an evaluation for its pages and its report."""
+"""Loads an evaluation for its pages and its report.
+
+An evaluation reviews one fiscal year or one plan period, and is interim until that has ended. Concluding it freezes its
+figures. A judgement is the written assessment of one development issue, and a gap is missing data.
+"""
 
 from __future__ import annotations
 
@@ -137,7 +141,7 @@ def readable_scope(read: Reading, key: str) -> EvaluationScope:
 
 
 def load_evaluation(read: Reading, scope: EvaluationScope, *, latest: bool = False) -> EvaluationView:
-    """Return an evaluation's view."""
+    """Load an evaluation. `ignore_interim` replaces figures that were frozen early with the current ones."""
     figures = evaluation_figures(read.session, scope, day_of(read.now), latest=latest)
     notes = [note for note in evaluation_notes(read.session, scope) if note.text]
     return EvaluationView(scope, find_evaluation(read.session, scope), figures, notes, latest)

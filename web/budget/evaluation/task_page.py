@@ -27,6 +27,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _year_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show what the evaluation still lacks on the task that evaluates a budget year."""
     if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
         return None
     year = YEAR.of_task(read.session, task)
@@ -38,6 +39,7 @@ def _year_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _plan_slots(read: Reading, task: Task) -> Contribution | None:
+    """Summarise the previous plan's results on the first tasks of a new plan."""
     is_first = task.element_id in _FIRST_STEPS and not task.ended_at
     document = find_document(read.session, task.business_key or "") if is_first else None
     if document is None or document.unit not in current_access(BudgetAccess).homes:

@@ -1,4 +1,8 @@
-"""The pages on which an evaluation is read, written, concluded and printed."""
+"""The pages on which an evaluation is read, written, concluded and printed.
+
+An evaluation's scope is a unit with one fiscal year or one plan period. Planners write a judgement of each development
+issue and lessons for the next plan. Concluding freezes the figures.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A unit's staff and the levels above it may read its ledger, and its planners may edit it. Other offices may read only
 their own projects.
+
+Each `AccessLine` states the response by role for an existing or unknown year, and then the response for everyone else.
+The response `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid input).
 """
 
 from __future__ import annotations

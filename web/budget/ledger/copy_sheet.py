@@ -1,4 +1,4 @@
-"""The page and the Excel file from which projects are copied into e-Budgeting and eMENSCR."""
+"""The page and the Excel file from which projects are copied into the national e-Budgeting and eMENSCR systems."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ def copy_fields(year_id: int, project_id: int) -> str:
         project = readable_project(read.session, frame.year, project_id, frame.access)
         (entry,) = build_copy_entries(read.session, frame.year, [project])
         ids = read.session.scalars(_active_projects_query(frame).with_only_columns(YearProject.id)).all()
-        following = dict(pairwise(ids)).get(project_id)
-        return render_template("budget/copy.html", frame=frame, project=project, entry=entry, following=following)
+        next_project_id = dict(pairwise(ids)).get(project_id)
+        return render_template("budget/copy.html", frame=frame, project=project, entry=entry, following=next_project_id)
 
 
 @signed_in

@@ -1,4 +1,8 @@
-"""The form for typing a statement: an amount for each known line, and any further lines."""
+"""The form for typing a statement: an amount for each known line, and any further lines.
+
+A statement is the budget bill, the budget act or the allotments to date. It records the last transfer between projects
+that its amounts already include, so that the ledger does not count that transfer twice.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ class EntryForm:
         self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
         self.previous_id = self.previous.id if self.previous else 0
         self.is_letter = self.kind == StatementKind.ALLOTMENT and not (self.previous and "correct" in request.args)
+        # The statement that this entry corrects, if any.
         self.corrected = None if self.is_letter else self.previous
         self.is_too_long = len(self.rows) > MAX_ROWS
         self.typed = {

@@ -21,6 +21,7 @@ from workflows.imports.readers.values.areas import full_name
 class ProjectForm(EditForm[YearProject]):
     """The details of a project that the planning office may correct."""
 
+    # The inputs are named as in task forms.
     name_prefix = "v:"
 
     owner = Choice[str](_l("Responsible office"), required=False, empty="")
@@ -42,6 +43,7 @@ class ProjectForm(EditForm[YearProject]):
                 self.change(key, choices=choices)
             else:
                 self.omit(key)
+        # One field for the project's code in each external system.
         for scheme, name in SCHEMES.items():
             self.add(scheme, Text(name, limit=300, required=False))
 

@@ -1,6 +1,7 @@
 """The page that follows a project from its origin to its results.
 
-Other features add their cards with `add_project_section`.
+A `YearFrame` holds the budget year and the user's permissions. A promise is a published answer to citizens that names
+the project. Other features add their cards with `add_project_section`.
 """
 
 from __future__ import annotations

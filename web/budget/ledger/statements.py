@@ -1,4 +1,8 @@
-"""The pages that list, show, record and withdraw the statements of a year."""
+"""The pages that list, show, record and withdraw the statements of a year.
+
+A statement is a dated list of budget lines, such as the budget act. A line's shares belong to activities, and its
+remainder is not assigned yet.
+"""
 
 from __future__ import annotations
 

@@ -84,6 +84,7 @@ def overview(year_id: int) -> str:
             frame=frame,
             position=position,
             plan_url=plan_url,
+            # Shows the steps for which the year's process is waiting.
             block=waiting_block(read, YEAR, frame.year),
             rows=read.session.execute(query).all(),
             page=page,
@@ -120,6 +121,7 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _document_slots(read: Reading, task: Task) -> Contribution | None:
+    """Link a task that asks for the bill, the act or an allotment to the pages that record it."""
     action = None if task.ended_at else YEAR.action_of(read, task)
     if action is None or (kind := RECORD_DOCUMENT.get(action)) is None:
         return None

@@ -1,4 +1,9 @@
-"""The form for every kind of project change, which turns its answers into a change request."""
+"""The form for every kind of project change, which turns its answers into a change request.
+
+A request can edit or cancel one project and give money to one target. The target is a reserve project that waits for
+funds ("y2:"), an earlier year's contract whose budget expired ("lapse:"), another project's activity ("activity:") or a
+new project. A brief is a project's description. `earlier` is an unsuccessful request that is being corrected.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +51,7 @@ NEW_PROJECT = "new"
 class ChangeForm(Form):
     """The form that changes a project or, if no project is given, spends the year's free funds."""
 
+    # The inputs are named as in task forms.
     name_prefix = "v:"
 
     def __init__(
@@ -82,7 +88,7 @@ class ChangeForm(Form):
             self.add(key, field)
 
     def request(self, seen: str) -> ChangeRequest:
-        """Return the request of a valid form. `seen` is the digest of the project as the form showed it."""
+        """Return the request of a valid form. `seen_digest` identifies the project as the form showed it."""
         values = self.values
         edits = [replace(_edit_of(self.project, values), seen=seen)] if self.project else []
         edits += self._receiving_edits(values)
@@ -188,6 +194,7 @@ class ChangeForm(Form):
                 yield prefix + name, kind(label, limit=limit, required=False, group=group)
 
     def _targets(self) -> Iterator[tuple[str, str]]:
+        """Yield the value and label of each target that can receive money."""
         for key, y2_project in self.standby.items():
             facts = {
                 "rank": y2_project.project.rank or "–",
@@ -265,7 +272,8 @@ class ChangeForm(Form):
 
 def _amount_field(label: str, group: Group, hint: str = "") -> Money[int | None]:
     field = Money(label, required=False, hint=hint, unit=_("baht"), group=group)
-    field.asks = False  # The command refuses more than the free funds.
+    # Do not ask to confirm a large amount, because the command refuses more than the free funds.
+    field.asks = False
     return field
 
 

@@ -1,4 +1,4 @@
-"""The labels of cases, steps, states and fields."""
+"""The labels of a project change's official cases, approval steps, states and fields."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ STEPS: Final = {
     ProjectChangeStep.NATIONAL: _l("Resolution of the policy committee"),
     ProjectChangeStep.TRANSFER: _l("Order for the transfer or change"),
 }
+# Each state's label and the CSS class of its badge.
 STATES: Final = {
     ChangeState.PENDING: (_l("Awaiting a decision"), "chip-due"),
     ChangeState.APPLIED: (_l("Change applied"), "chip-done"),

@@ -1,4 +1,8 @@
-"""Loads a project change for its own page and for the pages of its tasks."""
+"""Loads a project change for its own page and for the pages of its tasks.
+
+A change is a request to edit, cancel or fund projects. Each committee (body) on its route either decides online, or a
+planner records its resolution from paper and a second person confirms that.
+"""
 
 from __future__ import annotations
 
@@ -48,6 +52,7 @@ class ChangePage:
         self.year = year
         self.access = access
         self.projects = readable_projects(change, year, access)
+        # The projects whose leftover money the change uses, each with its amount.
         self.sources = readable_sources(change.proposal, year, access)
         self.decisions = decisions_of(read.session, change.id)
         self.may_manage = may_manage(change, year, access)
@@ -88,6 +93,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:  # noqa: ARG001
+    """Return the titles that task lists show for the business keys of project changes."""
     return {
         key: TaskSubject(*map(translated, key_parts))
         for key in keys

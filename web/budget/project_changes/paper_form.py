@@ -18,11 +18,12 @@ from workflows.core.money import format_baht
 
 
 def form_of(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:
-    """Return the form for a body's task."""
+    """Return the form for the task in which a committee decides on a project change."""
     return task_letter_form.TaskLetterForm(read, task, RecordChangeDecision)
 
 
 def _describe(read: Reading, command: RecordChangeDecision) -> CommandDescription:
+    """Describe the recorded resolution, with the form's labelled answers, to the person who must confirm it."""
     task = read.tasks.get(command.task_id)
     change = CHANGE.of_task(read.session, task)
     assert change is not None

@@ -1,4 +1,7 @@
-"""Downloads one change request, or the changes of a quarter or year. The documents are always in Thai."""
+"""Downloads one request to change projects, or the changes of a quarter or year.
+
+The documents are always in Thai. In a proposal's `amounts`, the key None is the year's leftover money (เงินเหลือจ่าย).
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,9 @@ from workflows.organization.models import Unit
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
 _PROJECT_COLUMN: Final = ReportColumn("โครงการ / กิจกรรม", 36)
+# The activity, and its old budget, decrease, increase and new budget.
 _MONEY_COLUMNS: Final = (_PROJECT_COLUMN, *(ReportColumn(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
+# The project, the field, and its old and new text.
 _TEXT_COLUMNS: Final = (
     ReportColumn("โครงการ", 25),
     ReportColumn("รายการ", 15),
@@ -44,7 +49,9 @@ _TEXT_COLUMNS: Final = (
     ReportColumn("ใหม่", 30),
 )
 _NUMBER_COLUMN: Final = ReportColumn("คำขอที่", 7)
+# A dotted line to fill in by hand.
 _BLANK: Final = "." * 60
+# 0 means the whole year.
 _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 
 
@@ -103,6 +110,7 @@ def _quarter(change: ProjectChange, year: BudgetYear) -> int:
 
 
 def _request_blocks(page: ChangePage) -> Iterator[Block]:
+    """Yield one request: its summary, changed texts, funding, decisions and signature lines."""
     change = page.change
     proposal = page.change.proposal
     yield str(CASES[proposal.case])
@@ -135,6 +143,7 @@ def _request_blocks(page: ChangePage) -> Iterator[Block]:
 
 
 def _change_list_blocks(entries: Sequence[queries.ReportEntry], frame: YearFrame) -> Iterator[Block]:
+    """Yield the applied changes with their funding and changed texts, and then all other requests."""
     unit = frame.year.unit
     applied = [entry for entry in entries if entry.change.state == ChangeState.APPLIED]
     proposals = {entry.change.number: entry.change.proposal for entry in applied}
@@ -197,12 +206,14 @@ def _funding_rows(
     for name, satang in sources:
         yield [f"เงินเหลือจ่ายจาก {name}" if name else "เงินเหลือจ่าย", None, *_loss_and_gain([-satang]), None]
     freed = max(0, remaining.pop(None))
+    # What remains is the money that the change frees, and the amounts of projects that the user may not read.
     for name, gains in (("เงินเหลือจ่าย", [freed]), ("โครงการของหน่วยงานอื่น", [*remaining.values()])):
         if any(gains):
             yield [name, None, *_loss_and_gain(gains), None]
 
 
 def _loss_and_gain(gains: Sequence[int]) -> list[Value]:
+    """Return the total decrease and the total increase in baht, each None if it is zero."""
     return [to_fixed_baht(sum(max(sign * gain, 0) for gain in gains) or None) for sign in (-1, 1)]
 
 
@@ -222,6 +233,7 @@ def _text_change_rows(projects: Sequence[ProjectDifference]) -> Iterator[list[Va
 
 
 def _step_names(unit: str) -> dict[ProjectChangeStep, str]:
+    """Return the names of the approval steps, with the abbreviation of the cluster's or province's committee."""
     committee = "มติ ก.บ.ก." if level_of(unit) == "cluster" else "มติ ก.บ.จ."
     return {step: committee if step == ProjectChangeStep.COMMITTEE else str(name) for step, name in STEPS.items()}
 
@@ -244,6 +256,7 @@ def _state(change: ProjectChange) -> str:
 
 
 def _reason(proposal: ProjectChangeProposal, projects: Sequence[ProjectDifference]) -> str:
+    """Return the reason, with notes on skipped reserve (Y2) projects, leftover money and a compensated contract."""
     lines = [proposal.reason]
     if ranks := ", ".join(map(str, proposal.skipped)):
         lines.append(f"ข้ามโครงการ Y2 ลำดับที่ {ranks}: {proposal.skip_reason}")

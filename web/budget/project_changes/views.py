@@ -1,4 +1,8 @@
-"""The list of a year's changes, the request form and the change page."""
+"""The list of a year's project changes, the request form and the change page.
+
+A change is a request to edit, cancel or fund projects. Its route is the list of steps, including the committees
+(`BODIES`) that must approve it.
+"""
 
 from __future__ import annotations
 
@@ -75,6 +79,7 @@ def new(year_id: int) -> ResponseReturnValue:
         if not requester_of(frame.year, frame.access):
             abort(403)
         project_id = int_cursor("project")
+        # "again" names an unsuccessful request that this one corrects.
         earlier_id = int_cursor("again")
         project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
         earlier = _load_change_page(read, earlier_id) if earlier_id else None
@@ -96,6 +101,7 @@ def new(year_id: int) -> ResponseReturnValue:
                 return redirect(url_for(".show", change_id=change_id), code=303)
             with reading() as read:
                 proposal = propose(read.session, frame.access, change_request)
+            # The preview page posts the same inputs again, together with the digest of what it showed.
             hidden_fields = sent_again({"shown": digest(proposal)})
             sources = readable_sources(proposal, frame.year, frame.access)
             return render_template(

@@ -1,4 +1,4 @@
-"""Prepares the comparison of two statements for its page and for the preview of an import."""
+"""Compares two budget statements, such as the bill and the act, for their page and for an import's preview."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The import of a bill, an act or an allotment."""
+"""The import of the budget bill, the budget act or an allotment.
+
+These are the stages of a budget, and the ledger stores each as a statement. The preview compares the file with the
+statement of the same or the previous stage.
+"""
 
 from __future__ import annotations
 
@@ -119,10 +123,10 @@ class BudgetImporter(TableImporter):
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         current = current_statements(read.session, [self.year_id])[self.year_id].get(imports.stage_of(stored))
-        other = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
+        other_current_label = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
         return ImportPage(
             "budget/statements/result.html",
-            {"outcome": outcome_of(stored), "other": other, **_findings_context(stored)},
+            {"outcome": outcome_of(stored), "other": other_current_label, **_findings_context(stored)},
         )
 
     @override

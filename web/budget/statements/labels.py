@@ -12,6 +12,7 @@ from workflows.budget.ledger.matching.suggestions import LineKind
 
 __all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS"]
 
+# Each change's label and the CSS class of its badge.
 CHANGES: Final = {
     LineChange.DROPPED: (_l("Line dropped"), "chip-late"),
     LineChange.CUT: (_l("Amount cut"), "chip-due"),

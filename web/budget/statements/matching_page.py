@@ -1,4 +1,8 @@
-"""The page on which a planner matches all lines of a statement with one save."""
+"""The page on which a planner matches all lines of a budget statement with activities in one save.
+
+The national budget does not list the plan's activities (the targets), so the planner confirms which ones each line pays
+for. A line's remainder is the part that is not assigned yet.
+"""
 
 from __future__ import annotations
 

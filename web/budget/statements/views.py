@@ -1,4 +1,8 @@
-"""The pages that import, compare and match statements, and that divide a budget line among activities."""
+"""The pages that import, compare and match statements, and that divide a budget line among activities.
+
+A statement is a dated list of budget lines, such as the budget act. A share is one activity's part of a line, and the
+remainder is not assigned yet. The flash category "due" is the style of a warning.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +53,7 @@ class SplitForm:
     ) -> None:
         self.assigned = assigned
         self._targets = {target.activity.id: target for target in targets}
+        # The evidence for each suggested activity, by activity id.
         self.reasons: dict[int, Sequence[str]] = {}
         if form_data is None:
             matcher = ActivityMatcher(targets)

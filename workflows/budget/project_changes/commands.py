@@ -1,4 +1,8 @@
-"""Sends and withdraws project changes. A command locks the process instance first, and then the year."""
+"""Sends and withdraws project changes.
+
+A change is a request to edit, cancel or fund projects of a budget year, which committees (bodies) must approve. A
+command locks the process instance first, and then the year.
+"""
 
 from __future__ import annotations
 
@@ -32,10 +36,10 @@ def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) ->
 def send_change(
     uow: UnitOfWork, request: ChangeRequest, *, shown: str = "", replaces: int | None = None
 ) -> ProjectChange:
-    """Seal a request, reserve its funds and start its process.
+    """Store a request with its hash, reserve its funds and start its process.
 
-    `shown` is the digest of the previewed proposal. Sending the same preview twice makes one change.
-    `replaces` is the id of an unsuccessful change that this one corrects.
+    Sending the same `preview_digest` twice makes one change. `replaces` is the id of an unsuccessful change that this
+    one corrects.
     """
     session = uow.session
     access = access_of(uow)

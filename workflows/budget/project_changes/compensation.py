@@ -1,4 +1,8 @@
-"""Finds the lapsed contracts that a later year can compensate, each at most once."""
+"""Finds the lapsed contracts that a later year can compensate, each at most once.
+
+A contract has lapsed if its budget expired before it was paid. A compensation is a project change that pays it from a
+later year's budget.
+"""
 
 from __future__ import annotations
 

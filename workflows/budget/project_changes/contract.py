@@ -24,6 +24,7 @@ ACTIONS_BY_STEP: Final = {
     ProjectChangeStep(action.step): action for action in (OPINION, COMMITTEE, REGIONAL, NATIONAL, TRANSFER)
 }
 """The actions that store a decision, by the step under which it is stored."""
+# The outcomes that end a request without effect.
 _REFUSALS: Final = ("return", "reject")
 _DECISION_ACTIONS: Final = (OPINION, COMMITTEE, REGIONAL, NATIONAL)
 
@@ -63,6 +64,7 @@ _PLANNER_ONLY_REASON: Final = Reason(
     "Only the planning office may move money in the budget ledger.",
     "เฉพาะหน่วยจัดทำแผนเท่านั้นที่โอนเงินในทะเบียนงบประมาณได้",
 )
+# The possible results of the decision table, which names the highest committee that must approve.
 _CASES: Final = ({"authority": "committee"}, {"authority": "regional"}, {"authority": "national"})
 
 CONTRACT: Final = Contract(

@@ -1,6 +1,8 @@
 """Stores the decisions on a project change and binds them to the tasks of its process.
 
-The diagram chooses the next task, but money moves only after every step of the change's sealed route is approved.
+A change edits, cancels or funds projects. Its route is fixed when it is sent: the Budget Bureau's opinion, one to three
+committees (bodies), and the transfer order. The diagram chooses the next task, but money moves only after every step of
+that route is approved.
 """
 
 from __future__ import annotations
@@ -101,7 +103,7 @@ def _earlier_steps(
 ) -> list[ProjectChangeStep]:
     """Return the steps whose approval a step needs. A body may decide before the opinion is given.
 
-    A body outside the sealed route counts too, once the diagram has asked it.
+    A body outside the stored route counts too, once the diagram has asked it.
     """
     order = list(ProjectChangeStep)
     earlier = [other for other in order[: order.index(step)] if other in change.proposal.route or other in decisions]
@@ -146,6 +148,7 @@ def _decide(
     session = acting.session
     if is_paper_decision(session, event.task_id):  # The confirmed paper record has already stored the decision.
         return
+    # A paper record of this decision that still awaits confirmation is now obsolete.
     expire(session, subject_of(event.task_id), acting.now)
     unit = session.get_one(BudgetYear, change.year_id).unit
     if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
@@ -218,6 +221,7 @@ CHANGE: Final[Binding[ProjectChange]] = Binding(
             for step, action in ACTIONS_BY_STEP.items()
         },
         REVISE: ActionEffects(opened=_return_to_requester, undone=_refuse_undo),
+        # None covers the steps that an administrator has added to the diagram.
         None: ActionEffects(undone=_undo_custom_step),
     },
     lock=_lock_change,

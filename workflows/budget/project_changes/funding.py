@@ -1,4 +1,7 @@
-"""Reserves a change's funds, and later frees them or applies the change. Callers hold the year's lock."""
+"""Reserves the funds of a project change, and later frees them or applies the change.
+
+An activity id of None means the year's free funds. Callers hold the year's lock.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ from workflows.plans.content.errors import SealBroken
 
 
 def hold_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:
-    """Lock the earlier year of a compensation and check it again, just before its change becomes pending."""
+    """If a change pays a contract that lapsed in an earlier year, lock that year and check the contract again."""
     if compensation := proposal.compensation:
         lock_year(uow, compensation.year_id)
         checked_compensation(uow.session, year, compensation.activity_id, compensation.amount)
@@ -60,7 +63,7 @@ def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDe
 
 
 def ensure_current(uow: Context, change: ProjectChange) -> None:
-    """Refuse a change whose seal is broken, or that edits something that has since been altered."""
+    """Refuse a change whose content does not match its hash, or that edits something that has since been altered."""
     if hashlib.sha256(change.content.encode()).hexdigest() != change.sha256:
         raise SealBroken
     position = load_year_position(uow.session, change.year_id)

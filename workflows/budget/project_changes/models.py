@@ -1,4 +1,4 @@
-"""The tables of project changes."""
+"""The tables of project changes, which are requests to edit, cancel or fund a budget year's projects."""
 
 from __future__ import annotations
 
@@ -64,11 +64,13 @@ class ChangeDecision(Base):
     task_id: Mapped[Txt] = mapped_column(index=True)
     step: Mapped[Txt]
     outcome: Mapped[Txt]
+    # The number of the letter or resolution.
     reference: Mapped[Txt]
     dated: Mapped[Day]
     comment: Mapped[Txt]
     # Set if recorded from paper.
     request_id: Mapped[Ref | None] = mapped_column(ForeignKey(ApprovalRequest.id))
     recorded_by: Mapped[Txt]
+    # The position in which the author was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]

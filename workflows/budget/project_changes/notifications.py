@@ -16,6 +16,7 @@ from workflows.organization.custom_cases import case_business_key
 from workflows.organization.models import Person
 from workflows.organization.units import get_unit
 
+# "Project change request no."
 SUBJECT: Final = "คำขอเปลี่ยนแปลงโครงการที่"
 
 
@@ -34,6 +35,7 @@ def notify_requester(uow: Context, change: ProjectChange) -> None:
     """Notify the requester of the outcome, unless the requester has just recorded it."""
     if change.recorded_by == uow.actor.id or uow.session.get(Person, change.recorded_by) is None:
         return
+    # The notification's text is built from these facts. "as" is the recipient's relation, and "how" the outcome.
     facts = {
         "business_key": business_key(uow.session, change),
         "as": "concerned",

@@ -1,4 +1,4 @@
-"""Records a body's resolution on a change from paper, once a second person confirms it."""
+"""Records a committee's resolution on a project change from paper, once a second person confirms it."""
 
 from __future__ import annotations
 

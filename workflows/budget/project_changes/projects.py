@@ -1,4 +1,8 @@
-"""Reads a project in force as a snapshot, and writes an approved difference back."""
+"""Reads a budget year's project as a snapshot, and writes an approved change back to it.
+
+A project is stored partly in columns and partly in its brief, a content file that describes it and its activities. A
+change updates both.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Validates a request for a project change and turns it into a proposal, without writing anything."""
+"""Validates a request for a project change and turns it into a proposal, without writing anything.
+
+A proposal holds each project before and after the change, and the committees that must approve it. Y2 projects are
+ranked reserve projects, which should get free money in that order. An activity uid of None means the year's free funds.
+"""
 
 from __future__ import annotations
 
@@ -91,7 +95,7 @@ def district_codes(unit: str) -> list[str]:
 
 
 def propose(session: Session, access: BudgetAccess, request: ChangeRequest) -> ProjectChangeProposal:
-    """Return the proposal that submitting a request would seal, or raise an error if it is invalid."""
+    """Return the proposal that submitting a request would store, or raise an error if it is invalid."""
     year = readable_year(session, request.year_id, access, whole=False)
     if not requester_of(year, access):
         raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
@@ -104,6 +108,7 @@ def propose(session: Session, access: BudgetAccess, request: ChangeRequest) -> P
     if len({difference.after.uid for difference in differences}) < len(differences):
         raise InvalidEntry(field="target")
     ensure_not_pending(session, year.id, differences)
+    # The case and the route are placeholders until the last step.
     draft = ProjectChangeProposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
     if request.compensates is not None:
         amount = sum(differences[-1].amounts.values()) if differences[-1].is_new else 0

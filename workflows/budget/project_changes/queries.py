@@ -1,4 +1,8 @@
-"""Reads changes, their decisions, and the Y2 projects that wait for funds."""
+"""Reads project changes, their decisions, and the standby projects.
+
+A change is a request to edit, cancel or fund projects. A standby project was rated Y2 in national screening, which
+means that it waits for money to become free.
+"""
 
 from __future__ import annotations
 

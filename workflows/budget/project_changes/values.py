@@ -20,7 +20,9 @@ class Case(IntEnum):
     REPLACE = 2  # cancel a project, or add one outside the plan
     EDIT_FLAGSHIP = 3
     REPLACE_FLAGSHIP = 4
+    # use money that other projects no longer need
     LEFTOVER = 5
+    # pay a contract whose budget expired in an earlier year
     LAPSE = 6
 
 
@@ -34,6 +36,7 @@ class ProjectChangeStep(StrEnum):
     TRANSFER = "record_transfer"
 
 
+# The steps at which a committee decides.
 BODIES: Final = (ProjectChangeStep.COMMITTEE, ProjectChangeStep.REGIONAL, ProjectChangeStep.NATIONAL)
 
 
@@ -148,15 +151,16 @@ class FundSource:
 
 @dataclass(frozen=True, slots=True)
 class ProjectChangeProposal:
-    """The sealed content of a change. A field that a later release adds needs a default."""
+    """The content of a change, which is fixed once it is sent. It is stored, so a new field needs a default."""
 
     projects: tuple[ProjectDifference, ...]
     reason: str
     case: Case
     route: tuple[ProjectChangeStep, ...]
-    skipped: tuple[int, ...] = ()  # The ranks of the Y2 projects that the change skips.
+    # The ranks of the reserve (Y2) projects that are passed over for a lower-ranked one.
+    skipped: tuple[int, ...] = ()
     skip_reason: str = ""
-    leftover: int = 0  # The released money that the change uses.
+    leftover: int = 0  # The amount that comes from money which other projects no longer need.
     compensation: Compensation | None = None  # The last project receives this compensation.
     sources: tuple[FundSource, ...] = ()
 

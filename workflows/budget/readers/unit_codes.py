@@ -11,7 +11,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 _BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{15})")
-"""A GFMIS budget code begins with the code of its budget unit."""
+"""A budget code of GFMIS, the government's accounting system, begins with the code of its budget unit."""
 
 
 def rows_of_other_units(codes: Mapping[int, str], unit: str, proposals: Proposals) -> set[int]:

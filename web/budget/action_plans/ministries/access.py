@@ -1,4 +1,8 @@
-"""The access table's entries for ministries' answers and objections."""
+"""The access table's entries for ministries' answers and objections.
+
+The table states the response that each role should get from each route. `CHECKED` means that access is allowed but the
+input is invalid (422).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The Ministries tab: the ranked requests with their answers."""
+"""The Ministries tab of an action plan: the projects that ministries are asked to fund, with their answers."""
 
 from __future__ import annotations
 
@@ -105,4 +105,5 @@ def _describe(_read: Reading, command: RecordAnswer) -> CommandDescription:
     return CommandDescription([(name, str(value)) for name, value in facts.items() if value], "", result_url)
 
 
+# Registers how the command is shown on the page of its approval request.
 describes(RecordAnswer, _l("Ministry's answer"), _describe)

@@ -1,4 +1,8 @@
-"""The forms for ministries' answers, agencies' plans and objections."""
+"""The forms for ministries' answers, agencies' plans and the governor's objections to those plans.
+
+The prefix "v:" gives the inputs the same names as in task forms. A field that is not `stored` is no attribute of the
+record being edited.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The pages for agencies' annual plans and the governor's objections."""
+"""The pages for agencies' annual plans and the governor's objections.
+
+Agencies report their own plans under the province's action plan. An objection gives the agency a task to reply. If a
+planner records it from a paper letter, a second person must confirm it.
+"""
 
 from __future__ import annotations
 
@@ -204,6 +208,7 @@ def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionRep
     return CommandDescription(facts, _("The agency gets a task to reply."), result_url, form_url)
 
 
+# Registers how each command is shown on the page of its approval request.
 describes(AddAgencyPlan, _l("Agency's annual plan"), _describe_plan)
 describes(RaiseObjection, _l("Governor's objection"), _describe_letter)
 describes(RecordObjection, _l("Governor's objection"), _describe_letter)

@@ -1,4 +1,4 @@
-"""The form that changes an action plan's envelope."""
+"""The form that changes an action plan's envelope, which is the budget that the unit can expect."""
 
 from __future__ import annotations
 
@@ -40,6 +40,7 @@ class Envelope(Money[int | None]):
 class EnvelopeForm(EditForm[Document]):
     """The envelope of a plan's draft."""
 
+    # The inputs are named as in task forms.
     name_prefix = "v:"
     merges = False  # The checkbox confirms this amount, so concurrent edits are not merged.
 

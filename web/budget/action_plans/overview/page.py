@@ -30,16 +30,16 @@ def visible_action_plan(read: Reading, document_id: int) -> Document:
 
 def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     """Return the code, name and URL of each tab."""
-    place = plan_url_arguments(document.plan_key)
+    url_arguments = plan_url_arguments(document.plan_key)
     pages = (
         ("proposals", _("Proposals"), "proposals.index"),
         ("ranking", _("Ranking"), "ranking.show"),
         ("replies", _("Replies"), "screening.page"),
     )
     return [
-        ("overview", _("Overview"), url_for("plans.plan", **place)),
+        ("overview", _("Overview"), url_for("plans.plan", **url_arguments)),
         *((code, name, url_for(page, document_id=document.id)) for code, name, page in pages),
-        ("documents", _("Documents"), url_for("plans.plan", **place, tab="documents")),
+        ("documents", _("Documents"), url_for("plans.plan", **url_arguments, tab="documents")),
     ]
 
 

@@ -1,4 +1,8 @@
-"""The pages and forms that open an action plan and change its envelope."""
+"""The pages and forms that open an action plan and change its envelope.
+
+An action plan is the annual budget request of a province or cluster, and its envelope is the budget that it can expect.
+The circular is the official letter that announces the year's criteria.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +64,7 @@ class _OpeningPage:
         if not may_open_cycle(read.session, current_user.actor.groups):
             abort(403)
         unit = own_unit() or NATION
+        # The provinces and clusters that the user can select.
         self.country = read_country(read.session, read.now)
         self.form = opening_form(read, {code: area_name(code) for code in sorted(self.country.codes)})
         holidays = read_calendar(read.session, areas_of(read.session, unit)).non_working_days

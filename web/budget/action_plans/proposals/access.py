@@ -1,4 +1,9 @@
-"""The access table's entries for proposals."""
+"""The access table's entries for the projects that are proposed in an action plan.
+
+Each `AccessLine` states the response by role for one kind of object, and then the response for everyone else.
+`FAR_PLAN` is a plan in another region. The response `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid
+input).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Reads the forms of the proposal pages."""
+"""Reads the forms of the proposal pages.
+
+A `Request` is a project's budget request in an action plan, whereas `request` is the HTTP request. Its `part` is 1 for
+key projects and 2 for others, and `works` is the project's main kind of work.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Loads an action plan's proposals as the signed-in person sees them."""
+"""Loads an action plan's proposed projects as the signed-in person sees them.
+
+Planners see the whole plan. An office that was asked for proposals sees and edits only its own share of it.
+"""
 
 from __future__ import annotations
 

@@ -39,6 +39,7 @@ def pick_projects(document_id: int) -> Response | tuple[str, int]:
 
 def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
     with reading() as read:
+        # Called only to check the permission.
         writable_plan_key(read, document_id)
         workspace, office = proposals_of(read, document_id)
         candidates = list(filter(_matches_filters, open_candidates(read, workspace, office)))
@@ -55,6 +56,10 @@ def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> st
 
 
 def _matches_filters(candidate: CandidateProject) -> bool:
+    """Return whether a project matches the search and the scope in the URL.
+
+    By default, only projects that need money this year are listed. A namesake is an existing proposal of the same name.
+    """
     body = candidate.item.body
     scope = request.args.get("scope")
     text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))

@@ -1,4 +1,7 @@
-"""The page of one proposal: the project editor with this year's request, its evidence and the results of the rules."""
+"""The page of one project that is proposed in an annual action plan.
+
+It shows the project editor with this year's budget request, its evidence of readiness and the results of the rules.
+"""
 
 from __future__ import annotations
 
@@ -94,6 +97,7 @@ def _save_with_evidence(form: ProposalForm, key: str, uid: str, edit: editing.Re
             incoming.keep()
 
         transact(save_request)
+        # The transaction has been committed, so the uploaded files must not be cleaned up.
         incoming.stay()
 
 
@@ -123,7 +127,8 @@ def _render_proposal(
         check = edition_checks(read.session, workspace.document, full_content).get(project.uid)
         suggested = saved.facts.works or (works_named(project.body.name) if workspace.may_write else None)
         original, submitted = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
-        pairs = (
+        # Findings with an `other` project report possible duplicates. An office does not see them.
+        duplicate_findings = (
             []
             if office
             else [
@@ -140,7 +145,9 @@ def _render_proposal(
             "ministries": ministries_in(workspace.content),
             "question": _amount_question(full_content, project),
             "evidence_key": editing.evidence_key,
-            "pairs": [pending for pending in pairs if project.uid in (pending.finding.uid, pending.finding.other)],
+            "pairs": [
+                pending for pending in duplicate_findings if project.uid in (pending.finding.uid, pending.finding.other)
+            ],
         }
         if office is None:
             project_content = full_content.around_project(uid)

@@ -1,4 +1,8 @@
-"""The list of proposals, and changes to many of them at once."""
+"""The list of the projects proposed in an annual action plan, and changes to many of them at once.
+
+The source is the edition of the five-year development plan from which projects are picked. Part 1 of the action plan
+holds the key projects, and part 2 the others.
+"""
 
 from __future__ import annotations
 
@@ -78,6 +82,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         transact(lambda uow: withdraw_proposals(uow, key, uids))
         flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)), "done")
     else:
+        # A "was:" input holds the ministry that the page showed, so that a colleague's change is detected.
         originals = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
         try:
             transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown=originals)))
@@ -130,6 +135,7 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         source = source_of(session, document)
         page_uids = page.slice(matching_uids)
         checks = edition_checks(session, document, workspace.whole)
+        # Findings with an `other` project report possible duplicates.
         pair_findings = [
             pending.finding
             for pending in unresolved_findings(workspace.whole, among=page_uids)

@@ -1,4 +1,8 @@
-"""The access table's entries for the ranked list of a plan that is still a draft."""
+"""The access table's entries for the ranked list of a plan that is still a draft.
+
+Each `AccessLine` states the response by role for one kind of object, and then the response for everyone else.
+`FAR_PLAN` is a plan in another region, and the response `UNKNOWN` is 404.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,9 @@ def _access_lines(roles: frozenset[str], answer: ExpectedResponse) -> tuple[Acce
     )
 
 
+# A planner's request that lacks the list's current version is refused as a conflict.
 _OUTDATED: Final = _access_lines(PLANNERS, ExpectedResponse.CONFLICT)
+# A draft has no sealed (read-only) edition, so everyone gets 404.
 _UNSEALED: Final = tuple(
     AccessLine(resource, {}, ExpectedResponse.UNKNOWN)
     for resource in (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN, AccessTarget.UNKNOWN)

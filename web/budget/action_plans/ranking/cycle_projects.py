@@ -1,4 +1,7 @@
-"""The list of all projects submitted in a cycle, and its export."""
+"""The list of all projects that were submitted in one year's action plans, and its export.
+
+National screening rates their money as Y1 (supported), Y2 (in reserve) or unsupported.
+"""
 
 from __future__ import annotations
 

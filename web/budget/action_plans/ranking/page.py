@@ -1,4 +1,8 @@
-"""Prepares a ranked list for its page, the projector and task pages."""
+"""Prepares an action plan's ranked list of projects for its page, the projector and task pages.
+
+The envelope is the budget that the unit can expect. A sealed edition is a submitted, read-only version of the plan.
+Requests to ministries form a separate list.
+"""
 
 from __future__ import annotations
 
@@ -28,6 +32,7 @@ class ThresholdLine(NamedTuple):
 
     label: str
     satang: int
+    # The number of projects above the line.
     after: int
 
 

@@ -41,10 +41,14 @@ def _ranked_list_panel(read: Reading, task: Task) -> Contribution | None:
     if number not in readable:
         return None
     edition, file = readable[number]
-    sealed = None if edition.state == EditionState.DRAFT else number
+    sealed_edition = None if edition.state == EditionState.DRAFT else number
     try:
-        content = from_file(sealed_bytes(read.session, file.sha256)) if sealed else content_of(read.session, document)
+        content = (
+            from_file(sealed_bytes(read.session, file.sha256)) if sealed_edition else content_of(read.session, document)
+        )
     except SealBroken:  # The task page reports damaged files itself.
         return None
-    views = [RankedListView(read, document, content, sealed, ministries=ministries) for ministries in (False, True)]
+    views = [
+        RankedListView(read, document, content, sealed_edition, ministries=ministries) for ministries in (False, True)
+    ]
     return Contribution(_TEMPLATE, {"views": views, "is_ranking": is_ranking})

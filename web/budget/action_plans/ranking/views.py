@@ -1,4 +1,9 @@
-"""Shows the ranked list, and moves, cuts and drops its projects."""
+"""Shows an action plan's ranked list, and moves, cuts and drops its projects.
+
+The committee's resolution seals the list, which makes that edition read-only. The projector view shows the list in the
+meeting. A `SavedStep` identifies a saved change by its first and last history entry, so that the page can offer to undo
+it.
+"""
 
 from __future__ import annotations
 
@@ -57,9 +62,9 @@ def show(document_id: int) -> str | Response:
             return render_template("action_plans/ranking/unavailable.html", document=document)
         may_rank = _may_rank(read, document)
         number, is_draft = last_number(read.session, document)
-        sealed_as = None if may_rank or is_draft else number or None
+        sealed_edition = None if may_rank or is_draft else number or None
         content = content_of(read.session, document)
-        view = RankedListView(read, document, content, sealed_as, ministries=_is_ministries())
+        view = RankedListView(read, document, content, sealed_edition, ministries=_is_ministries())
         undo_step = SavedStep(int_cursor("first") or 0, int_cursor("last") or 0)
         return _render(
             view, editions=editions, may_rank=may_rank, state=_state_token(read, document, content), step=undo_step

@@ -1,4 +1,8 @@
-"""The pages that show the decision tables in force and their results for an action plan."""
+"""The pages that show the decision tables in force and their results for an action plan.
+
+The tables (criteria) check whether each project is eligible and ready for funding, and a planner can override a
+blocking result. Each year's cycle is pinned to one version of the tables until its manager adopts a newer one.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ class RuleLine:
 
     conditions: list[tuple[str, str]]
     outputs: list[tuple[str, str]]
+    # The rule's remark, which names where it comes from.
     source: str
 
     @property
@@ -149,6 +154,7 @@ def answer(document_id: int) -> Response:
     saved = transact(lambda uow: overrides.answer_facts(uow, plan, uids, facts))
     flash(_("Projects answered and checked: %(count)s.", count=saved), "done")
     if saved < len(set(uids)):
+        # "due" is the style of a warning.
         flash(_("Projects that were answered or removed in the meantime were not changed."), "due")
     return redirect(url_for(".checks", document_id=document_id, status="unanswered"), code=303)
 

@@ -1,4 +1,8 @@
-"""The access table's entries for screening."""
+"""The access table's entries for the results of an action plan's national screening.
+
+Each `AccessLine` states the response by role for one kind of object, and then the response for everyone else. The
+response `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid input).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The import of screening results."""
+"""The import of screening results, which say how much of each request the national review supports."""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """The Screening tab of an action plan, with its grid.
 
-Saving writes only the rows that the user has edited, so colleagues can work at the same time.
+National screening rates each activity as Y1 (supported within the envelope, which is the expected budget), Y2 (in
+reserve) or unsupported. Saving writes only the rows that the user has edited, so colleagues can work at the same time.
+The revision is the number of results that had been entered when the page was loaded.
 """
 
 from __future__ import annotations
@@ -150,6 +152,7 @@ class GridForm:
         result = as_requested(activity, outcome, reason)
         if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
             satang = typed_money(entered.amount)
+            # An unreadable amount becomes -1, which the validation below rejects.
             result = ScreeningResult(outcome, -1 if satang is None else satang, reason)
         self.results[activity.uid] = result
         if problem := find_result_problem(activity, result):
@@ -262,7 +265,7 @@ def apply(document_id: int, import_id: int) -> Response:
 
 @blueprint.app_template_filter()
 def for_reader(user_text: str, document: Document) -> str:
-    """Mask phone and ID numbers if the user is only a partner of the plan."""
+    """Mask phone and ID numbers if the user belongs to a partner organisation with limited access to the plan."""
     return PLAN_TEXT.mask(user_text) if _is_partner(document) else user_text
 
 

@@ -29,6 +29,7 @@ class ActualForm(EditForm[IndicatorStatus]):
     The value replaces a stored one, so the user must have seen the indicator's current values.
     """
 
+    # The inputs are named as in task forms. No field is `stored`, because none is an attribute of the indicator.
     name_prefix = "v:"
 
     year = Choice[int](_l("Year"), stored=False)
@@ -41,6 +42,7 @@ class ActualForm(EditForm[IndicatorStatus]):
         source = (indicator.actual.source if indicator.actual else "") or indicator.body.source
         super().__init__(indicator, {"source": source[:_MAX_SOURCE_LENGTH]})
         self._year = year
+        # The number that the user is now asked to confirm. It comes back as `checked`.
         self.questioned = ""
         self.change("year", choices={number: year_words(number) for number in open_years(read, indicator)})
         self.change("number", hint=indicator.body.unit)

@@ -26,6 +26,7 @@ STATES: Final[Mapping[str, LazyString]] = {
     IndicatorState.NO_DIRECTION: _l("Better direction not stated"),
     IndicatorState.NO_BASELINE: _l("No earlier value to compare"),
 }
+# The CSS classes of the status badges.
 CHIPS: Final = {IndicatorState.BEHIND: "chip-due", IndicatorState.ON_TRACK: "chip-done"}
 FILTERS: Final = {
     "": (_l("All"), set(IndicatorState)),
@@ -39,6 +40,7 @@ def pace(change: Decimal | None) -> str:
     """Return a yearly change with its sign, or a dash if it is unknown."""
     if change is None:
         return "–"
+    # Show at least three significant digits.
     places = max(0, 2 - change.adjusted())
     return ("+" if change > 0 else "") + format_trimmed(Decimal(f"{change:.{places}f}"))
 

@@ -1,4 +1,7 @@
-"""Sorts and exports the units that a cluster, region or ministry compares."""
+"""Sorts and exports the units that a cluster, region or ministry compares.
+
+A unit's `control` figures come from the Comptroller General's report, and "used" means paid plus committed.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Describes a unit's spending in comparison with the national target and with other units."""
+"""Describes a unit's spending in comparison with the national target and with other units.
+
+An overview's `own` figures come from the unit's ledger, and its `control` figures from the Comptroller General's
+report. "Used" means paid plus committed. A line's tone is its style: "late" (problem), "due" (warning) or "done".
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ def money_section(read: Reading, overview: MonitoringOverview) -> MoneySection:
     targets = targets_of(read.session, overview.unit, overview.fiscal_year)
     measures = [name for name in ("used", "paid") if money.percent(name) is not None]
     stated_targets = [(name, stated_target) for name in measures if (stated_target := targets.at(money.as_of, name))]
+    # Prefer a measure that has a target. No target is shown once the year end is recorded.
     measure, target = (
         stated_targets[0] if stated_targets and not overview.is_settled else (next(iter(measures), ""), None)
     )
@@ -115,22 +120,23 @@ def _rank_line(overview: MonitoringOverview) -> SummaryLine | None:
     if (
         control is None
         or control.report is None
-        or (standing := control.report.rank_among_peers(overview.unit)) is None
+        or (peer_rank := control.report.rank_among_peers(overview.unit)) is None
     ):
         return None
-    values = {"rank": standing.rank, "count": standing.count}
+    values = {"rank": peer_rank.rank, "count": peer_rank.count}
     text = _("Rank %(rank)s of %(count)s provinces in budget used", **values)
     if overview.unit in clusters():
         text = _("Rank %(rank)s of %(count)s clusters in budget used", **values)
-    median = _("median %(share)s", share=percent(standing.median))
-    basis = _("%(share)s by the Comptroller General", share=percent(standing.percent))
-    tone = "late" if standing.percent < standing.median else "done"
+    median = _("median %(share)s", share=percent(peer_rank.median))
+    basis = _("%(share)s by the Comptroller General", share=percent(peer_rank.percent))
+    tone = "late" if peer_rank.percent < peer_rank.median else "done"
     return SummaryLine(
         text, rows_url(overview, control), value=f"{basis} {short_date(control.as_of)} · {median}", tone=tone
     )
 
 
 def _disagreements(overview: MonitoringOverview) -> list[SummaryLine]:
+    """Return a line that counts the projects whose reported and imported figures disagree, if there are any."""
     if overview.year is None or not overview.disputed:
         return []
     count = ngettext("%(num)d project", "%(num)d projects", len(overview.disputed))

@@ -1,4 +1,8 @@
-"""Builds the text of the summary's sections, for both the page and the printed sheet."""
+"""Builds the sections of a fiscal year's summary, for both the page and the printed sheet.
+
+They list pending decisions, late projects, indicators and promises. A signal is an early warning, and a promise is a
+published answer to citizens that names a project.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,10 @@ _NEED_ATTENTION: Final = (ProjectStatus.LATE, ProjectStatus.STALE, ProjectStatus
 
 
 class SummaryLine(NamedTuple):
-    """A line of the summary, with a link to its details. `tone` is late, due, done or step."""
+    """A line of the summary, with a link to its details.
+
+    `tone` is its style: "late" (problem), "due" (warning), "done" (success) or "step" (a suggested next step).
+    """
 
     text: str
     url: str = ""
@@ -115,6 +122,7 @@ def decisions(read: Reading, overview: MonitoringOverview, *, printed: bool = Fa
         notes.append(SummaryLine(_("Pending changes: %(count)s", count=len(pending)), url))
         for change in reversed(pending):
             names = ", ".join(difference.after.brief.name for difference in change.proposal.projects)
+            # A change that is already listed as one of the user's tasks is not listed again.
             if task_key := next((key for key in tasks if key[1] == change.instance_id), None):
                 tasks[task_key] = tasks[task_key]._replace(note=names)
             else:
@@ -130,6 +138,7 @@ def decisions(read: Reading, overview: MonitoringOverview, *, printed: bool = Fa
 
 
 def _warnings(read: Reading, year: BudgetYear) -> tuple[list[SummaryLine], SummaryLine]:
+    """Return a line for each active warning, and a line with their number."""
     signals = open_signals(read.session, [year.id], with_decisions=True).get(year.id, [])
     check = last_signal_checks(read.session, [year.id]).get(year.id)
     rows = [

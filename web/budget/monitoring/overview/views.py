@@ -1,6 +1,7 @@
 """The Monitoring pages, which show one unit's summary or several units side by side.
 
-The summary shows partners' support on a line of its own, apart from the state's money.
+A unit is a province or cluster. The summary shows the support from partner organisations on a line of its own, apart
+from the state's money. A promise is a published answer to citizens that names a project.
 """
 
 from __future__ import annotations
@@ -37,6 +38,7 @@ from workflows.participation.partnerships import queries
 
 blueprint = Blueprint("monitoring", __name__)
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(summary_words=labels))
+# The accepted fiscal years, in the Buddhist era.
 _YEARS: Final = range(2500, 2700)
 
 

@@ -1,4 +1,8 @@
-"""The access table's entries for progress sheets, which planners register and import for their own unit."""
+"""The access table's entries for progress sheets, which planners register and import for their own unit.
+
+The table states the response that each role should get. `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid
+input).
+"""
 
 from __future__ import annotations
 

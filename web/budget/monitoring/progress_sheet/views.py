@@ -1,4 +1,8 @@
-"""The pages that register a fiscal year, import its progress sheet or project list, and download the sheet."""
+"""The pages that register a fiscal year, import its progress sheet or project list, and download the sheet.
+
+A progress sheet is an office's spreadsheet of projects with their spending. Registering opens a budget year from such a
+file. On the preview, the planner decides on unmatched rows and confirms doubtful figures.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ from workflows.imports.readers.findings import Code
 from workflows.imports.store import identical_import, outcome_of
 
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
+# Begins the name of the input that holds the planner's choice for an unmatched row.
 _ROW_PREFIX: Final = "row:"
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
@@ -142,7 +147,9 @@ class SheetImporter(TableImporter):
             "page": offset_page("page", len(lines)),
             "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
             "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
+            # The new projects that were found in the development plan.
             "tied": sum(not project.uid.startswith(SHEET_UID_PREFIX) for project in review.projects),
+            # The rows whose money is divided among several activities.
             "divided": sum(len(project.activities) > 1 for project in review.matched.values()),
         }
         return ImportPage("monitoring/progress_sheet/preview.html", context | _findings_context(stored))

@@ -1,4 +1,7 @@
-"""Previews, releases and withdraws a year's public progress."""
+"""Previews, releases and withdraws a year's public progress.
+
+A release publishes a dated snapshot of the budget year's projects and money on the public site.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The pages that show and export the reporting rounds, and that record progress outside a task."""
+"""The pages that show and export the progress reports of a budget year, and record progress outside a task.
+
+After each month or quarter, every office gets a task to report on its projects. A project is `waiting` while that
+report is missing. A `YearFrame` holds the budget year and the user's permissions.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +81,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show the reported projects on a task that was added to the process diagram, such as an approval."""
     report_request = REPORT.of_task(read.session, task)
     if report_request is None or REPORT.action_of(read, task):
         return None
@@ -171,9 +176,11 @@ def record(year_id: int) -> Response | tuple[str, int]:
         frame, widget = _load_report_form(read, year_id)
         state = WidgetState(widget, request.form.to_dict(flat=False))
         reply = widget.read(state)
+        # Unlikely amounts and conflicting edits are saved only once the user has confirmed them.
         unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
         if reply.problems or unconfirmed or not reply.reports:
             entries = state.entries or [("report-form", _("Answer for at least one project."))]
+            # `asked` marks an entry as a question, and `sure_id` is the HTML id of the control that confirms it.
             errors = [
                 {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "sure_id": "sure"}
                 for html_id, message in entries
@@ -218,7 +225,10 @@ def withdraw(year_id: int) -> Response:
 
 
 def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBlock]]:
-    """Return the waiting blocks of unfinished report requests by office. Planners have the empty key."""
+    """Return, by office, the page blocks that show what each unfinished report request is waiting for.
+
+    The planners have the empty key.
+    """
     requests = read.session.scalars(select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)).all()
     blocks = defaultdict(list)
     for report_request, block in zip(requests, waiting_blocks(read, REPORT, requests), strict=True):

@@ -1,4 +1,9 @@
-"""The report form, which the report task, a warning's task and the year's own report page share."""
+"""The form in which an office reports the progress of its projects.
+
+It is used by the periodic report task, by the task that asks an office to act on an early warning, and by the year's
+own report page. For each project, a hidden input "seen" holds fingerprints of the prefilled values, so that a
+colleague's newer report can be detected.
+"""
 
 from __future__ import annotations
 
@@ -31,19 +36,22 @@ from workflows.core.short_names import short_names
 
 @dataclass(slots=True)
 class ReportWidget:
-    """The widget `progress_report`. With `complete`, every project that is waiting needs an answer."""
+    """The task form widget `progress_report`, with a group of inputs for each project."""
 
     rows: Sequence[ProjectProgress]
     today: dt.date
+    # Whether every project that owes a report needs an answer.
     complete: bool
     office: str | None = None  # The office whose name the form need not repeat.
+    # The task variable that receives the answers.
     key: str = VARIABLE
     template: str = "monitoring/reports/_widget.html"
+    # The task form's fields that are no longer required when this widget is shown.
     makes_optional: Collection[str] = ()
     photos: Mapping[int, Sequence[Photo]] = field(default_factory=dict)  # Today's uploads, by project id.
 
     def name(self, project_id: int | str, part: str) -> str:
-        """Return the name of an input."""
+        """Return the name of an input. All inputs of task forms begin with "v:"."""
         return f"v:{self.key}:{project_id}:{part}"
 
     def can_repeat(self, row: ProjectProgress) -> bool:
@@ -57,7 +65,7 @@ class ReportWidget:
 
     def shows_texts(self, state: WidgetState, row: ProjectProgress) -> bool:
         """Return whether a project's optional texts are expanded, because one has content or an error."""
-        names = (self.name(row.project.id, part) for part in form_input.TEXTS)
+        names = (self.name(row.project.id, field_name) for field_name in form_input.TEXTS)
         return any(state.text(name) or name in state.notes for name in names)
 
     def short_names(self) -> dict[str, str]:
@@ -78,9 +86,9 @@ class ReportWidget:
         """Return the inputs that show submitted answers."""
         answers = mapping(value).items()
         return {
-            self.name(key, part): [text(mapping(project_answers), part)]
+            self.name(key, field_name): [text(mapping(project_answers), field_name)]
             for key, project_answers in answers
-            for part in mapping(project_answers)
+            for field_name in mapping(project_answers)
         }
 
     def defaults(self) -> dict[str, list[str]]:
@@ -92,7 +100,7 @@ class ReportWidget:
         for row in self.rows:
             prefilled = self._prefilled_inputs(row)
             values_by_project[str(row.project.id)] = prefilled | {
-                "seen": " ".join(_version(part, value) for part, value in prefilled.items())
+                "seen": " ".join(_version(field_name, value) for field_name, value in prefilled.items())
             }
         return {name: texts for name, texts in self.inputs_of(values_by_project).items() if texts[0]}
 
@@ -104,9 +112,14 @@ class ReportWidget:
             self.read(state)
 
     def read(self, state: WidgetState) -> form_input.ReportFormReply:
-        """Return the reports, and attach each error to its input. Without errors, attach the questions."""
+        """Return the reports, and attach each error to its input.
+
+        Without errors, attach the questions, which ask the user to confirm unlikely or conflicting values.
+        """
         conflicts = {
-            (row.project.id, part): "conflict" for row in self.rows for part in self._merge_newer_values(state, row)
+            (row.project.id, field_name): "conflict"
+            for row in self.rows
+            for field_name in self._merge_newer_values(state, row)
         }
         state.value = {
             str(row.project.id): answers for row in self.rows if (answers := self._submitted_answers(state, row))
@@ -116,12 +129,15 @@ class ReportWidget:
         rows = {row.project.id: row for row in self.rows}
         names = self.short_names()
         entries = []
-        for (project_id, part), code in (reply.problems or reply.questions).items():
+        for (project_id, field_name), code in (reply.problems or reply.questions).items():
             row = rows[project_id]
-            message = self._message(row, part, code)
-            state.notes[self.name(project_id, part)] = message
+            message = self._message(row, field_name, code)
+            state.notes[self.name(project_id, field_name)] = message
             entries.append(
-                (f"report-{project_id}-{part}", f"{names[row.project.name]}: {message}" if len(rows) > 1 else message)
+                (
+                    f"report-{project_id}-{field_name}",
+                    f"{names[row.project.name]}: {message}" if len(rows) > 1 else message,
+                )
             )
         state.entries = entries
         if reply.problems:
@@ -148,9 +164,9 @@ class ReportWidget:
         if status and self.can_repeat(row):
             end = status.finished_on or status.expected_end
         inputs["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
-        for part, (activity, name) in money_inputs(row.activities).items():
+        for field_name, (activity, name) in money_inputs(row.activities).items():
             satang = getattr(activity.figure, name, None)
-            inputs[part] = format_baht(satang) if (satang or 0) >= 0 else ""
+            inputs[field_name] = format_baht(satang) if (satang or 0) >= 0 else ""
         return inputs
 
     def _merge_newer_values(self, state: WidgetState, row: ProjectProgress) -> list[str]:
@@ -163,41 +179,45 @@ class ReportWidget:
             version.partition("=")[0]: version for version in state.text(self.name(project_id, "seen")).split()
         }
         conflicts = []
-        for part, stored_text in self._prefilled_inputs(row).items():
-            current = _version(part, stored_text)
-            submitted = _version(part, state.text(self.name(project_id, part)))
-            if submitted == seen_versions.get(part):
-                state.inputs[self.name(project_id, part)] = [stored_text]
-                seen_versions[part] = current
-            elif stored_text and current not in (submitted, seen_versions.get(part, current)):
-                conflicts.append(part)
+        for field_name, stored_text in self._prefilled_inputs(row).items():
+            current = _version(field_name, stored_text)
+            submitted = _version(field_name, state.text(self.name(project_id, field_name)))
+            if submitted == seen_versions.get(field_name):
+                state.inputs[self.name(project_id, field_name)] = [stored_text]
+                seen_versions[field_name] = current
+            elif stored_text and current not in (submitted, seen_versions.get(field_name, current)):
+                conflicts.append(field_name)
         if seen_versions:
             state.inputs[self.name(project_id, "seen")] = [" ".join(seen_versions.values())]
         return conflicts if state.text(self.name(project_id, "answer")) == form_input.CHANGED else []
 
-    def _message(self, row: ProjectProgress, part: str, code: str) -> str:
+    def _message(self, row: ProjectProgress, field_name: str, code: str) -> str:
         if code == "conflict":
-            stored_text = self._prefilled_inputs(row)[part]
-            value = labels.MILESTONES[stored_text] if part == "milestone" else stored_text
+            stored_text = self._prefilled_inputs(row)[field_name]
+            value = labels.MILESTONES[stored_text] if field_name == "milestone" else stored_text
             return str(
                 _("“%(value)s” was recorded after you opened this form. Should your entry replace it?", value=value)
             )
-        amount = money_inputs(row.activities).get(part)
+        amount = money_inputs(row.activities).get(field_name)
         return labels.amount_message(code, *amount) if amount else str(labels.PROBLEMS[code])
 
     def _submitted_answers(self, state: WidgetState, row: ProjectProgress) -> dict[str, str]:
         changed = state.text(self.name(row.project.id, "answer")) == form_input.CHANGED
         parts = form_input.INPUTS if changed else ("answer",)
-        answers = {part: input_text for part in parts if (input_text := state.text(self.name(row.project.id, part)))}
-        for part in money_inputs(row.activities) if changed else ():
-            if (name := self.name(row.project.id, part)) in state.inputs:
-                answers[part] = normalize_numbers(state.text(name)[:100], BAHT)
+        answers = {
+            field_name: input_text
+            for field_name in parts
+            if (input_text := state.text(self.name(row.project.id, field_name)))
+        }
+        for field_name in money_inputs(row.activities) if changed else ():
+            if (name := self.name(row.project.id, field_name)) in state.inputs:
+                answers[field_name] = normalize_numbers(state.text(name)[:100], BAHT)
         return answers
 
 
-def _version(part: str, value: str) -> str:
+def _version(field_name: str, value: str) -> str:
     """Return a fingerprint of an input's value that ignores spaces and thousands separators."""
-    return f"{part}={digest(''.join(value.replace(',', '').split()))}"
+    return f"{field_name}={digest(''.join(value.replace(',', '').split()))}"
 
 
 def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[str]:
@@ -205,9 +225,9 @@ def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[
     if "percent" in answers:
         yield f"{answers['percent'].rstrip('% ')}%"
     yield answers.get("expected_end", "")
-    for part, (_activity, name) in money_inputs(row.activities).items():
-        if answers.get(part):
-            yield f"{labels.AMOUNTS[name]}: {with_commas(answers[part])}"
+    for field_name, (_activity, name) in money_inputs(row.activities).items():
+        if answers.get(field_name):
+            yield f"{labels.AMOUNTS[name]}: {with_commas(answers[field_name])}"
     yield from (f"{label}: {answers[name]}" for name, label in labels.TEXTS.items() if answers.get(name))
 
 

@@ -21,6 +21,7 @@ from workflows.core.calendar import day_of
 from workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": years_away(1)}
+# "meet" records the project that meets a need which citizens have raised.
 _FIELDS_BY_ACTION: Final = {
     "assign": {"to", "instruction", "due_on"},
     "postpone": {"reason", "until"},
@@ -33,6 +34,7 @@ _FIELDS_BY_ACTION: Final = {
 class DecisionForm(Form):
     """The form for the action that the URL's `do` parameter names."""
 
+    # The inputs are named as in task forms.
     name_prefix = "v:"
 
     to = Choice[str](_l("Who follows up"), radio=True)
@@ -42,6 +44,7 @@ class DecisionForm(Form):
     until = Day(_l("Show it again on"), within=_WITHIN_A_YEAR)
     topic = Choice[str](_l("Topic"))
     project = Text(_l("Project"), limit=300)
+    # The number of decisions that the page showed.
     seen = Parameter(int)
 
     def __init__(self, read: Reading, signal: Signal) -> None:
@@ -72,6 +75,7 @@ class DecisionForm(Form):
 
 
 def _has_owners(read: Reading, signal: Signal) -> bool:
+    """Return whether a warning's task could go to a project's own office instead of the planners."""
     unit = read.session.get_one(BudgetYear, signal.year_id).unit
     positions = commands.recipients(read.session, unit, [item for item in signal.items if item.active], read.now)
     return not signal.is_opportunity and bool(positions.keys() - {planner_of(unit)})

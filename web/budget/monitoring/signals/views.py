@@ -1,4 +1,8 @@
-"""Lists a year's signals, shows their evidence, and records the decisions on them."""
+"""Lists a year's signals, shows their evidence, and records the decisions on them.
+
+A signal is the early warning (or opportunity) that one rule has found. Its items are the flagged projects, indicators
+or topics, and the item `UNIT` is the whole budget. Assigning a signal gives an office a follow-up task.
+"""
 
 from __future__ import annotations
 
@@ -124,6 +128,7 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
 @signed_in
 def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
+    # The permission check takes a lock, so it runs in a transaction that is rolled back.
     with trying() as trial_run:
         form = DecisionForm(trial_run, commands.lock_signal_for_decision(trial_run, year_id, signal_id))
     if not form.submit(lambda uow: form.decide(uow, year_id, signal_id)):

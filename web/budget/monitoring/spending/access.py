@@ -1,6 +1,7 @@
 """The access table's entries for national spending figures.
 
-Planners record them for their own unit, and national planning offices record them for all units.
+Planners record them for their own unit, and national planning offices record them for all units. The table states the
+response that each role should get: `UNKNOWN` is 404, and `CHECKED` is 422 (allowed, but invalid input).
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The form for a year's national spending targets."""
+"""The form for a year's national spending targets.
+
+A target is the percentage of the budget to reach by the end of a month. The `scope` is the province, cluster or nation
+for which the targets are entered.
+"""
 
 from __future__ import annotations
 

@@ -63,9 +63,9 @@ def ranked(report: NationalReport, measure: str = "used", expense: str = "all") 
     cluster_rows: list[UnitRow] = []
     for code, figures in report.units.items():
         if part := figures.part(expense):
-            standing = report.rank_among_peers(code, measure, expense)
+            peer_rank = report.rank_among_peers(code, measure, expense)
             group = cluster_rows if code in clusters() else province_rows
-            group.append(UnitRow(code, part, part.percent(measure), standing.rank if standing else None))
+            group.append(UnitRow(code, part, part.percent(measure), peer_rank.rank if peer_rank else None))
     return [
         (heading, sorted(rows, key=lambda row: (row.rank is None, row.rank, row.code)))
         for heading, rows in zip((_("Provinces"), _("Clusters")), (province_rows, cluster_rows), strict=True)

@@ -1,6 +1,7 @@
 """The spending pages, including the import of the Comptroller General's weekly report.
 
-Routes without a budget year take `scope` and `fiscal_year` from the query.
+That report is the control total with which a unit's own ledger is compared. Routes without a budget year take
+`fiscal_year` and `scope`, which is a province, a cluster or the nation, from the query.
 """
 
 from __future__ import annotations
@@ -43,6 +44,7 @@ from workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
 
+# The accepted fiscal years, in the Buddhist era.
 _YEARS: Final = range(2500, 2700)
 
 

@@ -1,4 +1,8 @@
-"""The forms for a visit and for its follow-up."""
+"""The forms for a site visit to a project and for its follow-up task.
+
+A finished project is checked after one and three years, and a visit's verdict answers that check. The prefix "v:" gives
+the inputs the same names as in task forms.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The form of the completion check task, and the panel that shows a visit on its follow-up task."""
+"""The form of the completion check task, and the panel that shows a site visit on its follow-up task.
+
+A completion check asks whether a project's outputs are in use, one and three years after it was finished.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ _INPUTS: Final = ("verdict", "finding")
 
 @dataclass(slots=True)
 class CheckWidget:
-    """The widget `completion_checks`."""
+    """The task form widget `completion_checks`, with a verdict and a finding for each check."""
 
     checks: Sequence[CompletionCheck]
     key: str = tasks.VARIABLE
@@ -35,7 +38,7 @@ class CheckWidget:
     makes_optional: Collection[str] = ()
 
     def name(self, check_key: str, part: str) -> str:
-        """Return the name of an input."""
+        """Return the name of an input. All inputs of task forms begin with "v:"."""
         return f"v:{self.key}:{check_key}:{part}"
 
     def inputs_of(self, value: object) -> dict[str, list[str]]:
@@ -90,6 +93,7 @@ def added_step_slots(read: Reading, task: Task) -> Contribution | None:
     year = read.session.get_one(BudgetYear, request.year_id)
     if not current_access(BudgetAccess).may_read(year.unit):
         return None
+    # A check's key begins with its project's id.
     project_ids = {int(key.partition("-")[0]) for key in request.checks}
     projects = select(YearProject).where(YearProject.id.in_(project_ids)).order_by(YearProject.id)
     return Contribution("monitoring/visits/slots/checked.html", {"projects": read.session.scalars(projects).all()})

@@ -1,4 +1,8 @@
-"""The pages that record a site visit, upload its photographs and list both on the project's page."""
+"""The pages that record a site visit, upload its photographs and list both on the project's page.
+
+A `Site` is a project together with the user's permissions for its visits. Checks are the visits that are due one and
+three years after a project is finished.
+"""
 
 from __future__ import annotations
 
@@ -177,6 +181,7 @@ def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
 def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterator[str]:
     """Store each file in its own transaction, and yield an error message for each rejected file."""
     files = [file for file in request.files.getlist("photos") if file.filename]
+    # A browser that shrinks a photograph sends its original metadata separately.
     exif = request.files["exif"].stream.read(_MAX_EXIF) if "exif" in request.files else b""
     if not 0 < len(files) <= photos.MAX_PHOTOS:
         yield _("Choose 1 to 20 photographs.")

@@ -1,4 +1,9 @@
-"""The forms that extend or reverse a year end, and that release a project's leftover money."""
+"""The forms that extend or reverse a year end, and that release a project's leftover money.
+
+At the year end, unpaid money is carried over for a limited time, or expires. Releasing gives money that a project no
+longer needs to the year's free funds. The prefix "v:" gives the inputs the same names as in task forms, and a field
+that is not `stored` is no attribute of the edited record.
+"""
 
 from __future__ import annotations
 
@@ -65,7 +70,8 @@ class LeftoverForm(EditForm[YearPosition]):
             maximum = format_baht(money.released + max(0, money.available or 0))
             hint = _("The total to release, at most %(amount)s baht.", amount=maximum)
             self.add(key, Money(f"{number}. {activity.name}", required=False, hint=hint, unit=_("baht")))
-            self.change(key, asks=False)  # The command refuses more than is left.
+            # Do not ask to confirm a large amount, because the command refuses more than is left.
+            self.change(key, asks=False)
         self.add("reason", LongText(_("Reason"), limit=2000, stored=False))
 
     @override

@@ -1,6 +1,7 @@
 """The year-end page with its forms, and the leftover money on a project's page.
 
-The year-end list is a form that keeps what the user typed.
+At the year end, each activity's unpaid money is carried over, is returned, or lapses (expires). Before then, a project
+can release money that it no longer needs. A later year can compensate a contract whose money has lapsed.
 """
 
 from __future__ import annotations
@@ -90,6 +91,7 @@ class YearEndForm:
             return
         try:
             decision = SettlementDecision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
+            # Called only to validate the decision.
             self.settlement.moves(row, decision)
             self.decisions[row.key] = decision
         except DomainError as error:

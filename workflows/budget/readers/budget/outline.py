@@ -1,4 +1,8 @@
-"""Separates a budget's lines from the headings and subtotals around them, and checks those subtotals."""
+"""Separates a budget's lines from the headings and subtotals around them, and checks those subtotals.
+
+Spreadsheets do not mark these rows, so their roles are inferred from wording, numbering, indentation and sums.
+`Proposals` records such guesses, and the questions for the user, for the import preview.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +108,7 @@ def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: i
     if _mark_subtotals(entries, proposals, scale):
         rows = _nest_entries(entries)
     parents = [entry for entry in rows if entry.amounts and entry.below]
+    # Rows of one style count as headings if at least half of them equal the sum of their children.
     votes = Counter((entry.style, entry.amount == entry.below) for entry in parents)
     for entry in (entry for entry in parents if entry.role is None):
         if _surely_contains(entry, entry.children[0]) or votes[entry.style, True] >= votes[entry.style, False]:
@@ -224,15 +229,16 @@ def _surely_contains(above: OutlineEntry, row: OutlineEntry) -> bool:
 
 
 def subtotal_checks(
-    entries: Sequence[OutlineEntry], rounding: int, earlier: int
+    entries: Sequence[OutlineEntry], rounding: int, earlier_tables_total: int
 ) -> Iterator[tuple[OutlineEntry, Check]]:
     """Compare each stated sum with its lines.
 
     A total row can cover the lines from any heading or total above it, the lines below it, one category, or also the
-    `earlier` satang of other tables. `rounding` is the error in satang that one rounded amount can have.
+    earlier tables. `rounding` is the error in satang that one rounded amount can have.
     """
     running_totals = [0, *accumulate(entry.amount if entry.role is RowRole.DATA else 0 for entry in entries)]
-    edges = {0, -earlier, running_totals[-1]}
+    # The running totals at which a section begins or ends.
+    edges = {0, -earlier_tables_total, running_totals[-1]}
     groups = Counter[tuple[str, object]]()
     for index, entry in enumerate(entries):
         if entry.role is not RowRole.DATA or (entry.unit, entry.project) != (
@@ -250,14 +256,14 @@ def subtotal_checks(
         if entry.role is RowRole.DATA or not entry.amounts:
             continue
         if entry.role is RowRole.HEADING:
-            read = entry.below
+            computed = entry.below
             count = len(entry.children)
         else:
             fits = running_total - stated in edges or running_total + stated in edges or stated in by_group
             nearest = min(
                 (running_total - start or running_totals[-1], running_totals[-1]), key=lambda total: abs(total - stated)
             )
-            read = stated if fits else nearest
+            computed = stated if fits else nearest
             count = len(entries)
             start = running_total
         yield (
@@ -266,7 +272,7 @@ def subtotal_checks(
                 kind=CheckKind.MONEY,
                 source=CellRef(entry.cells.at.sheet, entry.cells.at.row, max(entry.amounts)),
                 stated=to_baht(stated),
-                read=to_baht(read),
+                read=to_baht(computed),
                 tolerance=to_baht(max(rounding * count, entry.tolerance)),
             ),
         )

@@ -1,4 +1,8 @@
-"""Reads the lines of one province or cluster and one fiscal year from a budget file."""
+"""Reads the lines of one province or cluster (the unit) and one fiscal year from a budget file.
+
+The file can list many units and years. The `Interpreter` holds the user's choices on how to read it, and collects
+questions for the import preview. Findings report what could not be used.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ class BudgetLine:
     at: RowLocation
     text: str
     amount: int  # satang
-    project: str = ""  # the umbrella project
+    project: str = ""  # The broad project under which the budget lists the line.
     category: str = ""
     code: str = ""
     office: str = ""
@@ -111,6 +115,7 @@ class _BudgetReader:
             else []
         )
         for name in names:
+            # A sheet with exactly half of the total probably repeats the other sheets.
             if 2 * sum(line.amount for line in sheets[name]) == self._satang:
                 return {name} if self._ask_sheet(name, "summary_sheet", "skip") == "skip" else set()
         seen: set[tuple[str, str]] = set()
@@ -181,6 +186,8 @@ class _BudgetReader:
         titles = ((text, cell, units) for text, cell in titles_of(rows.table) if (units := units_in_title(text)))
         title, cell, title_units = next(titles, ("", None, frozenset[str]()))
         members = {row["iso_code"] for row in province_rows() if row["cluster_code"] == self._unit}
+        # The names in the rows may not be budget units, but a cluster's member provinces or the unit's offices. The
+        # title then decides.
         are_places = rows.unit_column in (None, *rows.table.of_field(OF_PROVINCE))
         is_of_cluster = are_places and row_units <= members and self._unit in title_units
         is_chosen = rows.proposals.is_chosen_by_user(Aspect.AREA)

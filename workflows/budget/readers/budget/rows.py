@@ -1,4 +1,8 @@
-"""Reads the rows of one budget table: its fiscal year, its money columns and the text of each row."""
+"""Reads the rows of one budget table: its fiscal year, its money columns and the text of each row.
+
+A scale is a column's multiplier, such as 1,000 for thousands of baht. `Proposals` records the reader's guesses, and its
+questions for the user, for the import preview.
+"""
 
 from __future__ import annotations
 
@@ -27,13 +31,16 @@ from workflows.plans.content.project_reader.suggested_choices import Proposals
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
-# The pattern matches text that `folded` has normalised.
+# Matches the Thai and English labels of total rows, in text that `folded` has normalised.
 _TOTAL: Final = re.compile(
     r"(?:ยอด|ผล)?รวม(?:$|\d|ทัง|งบ|เงิน|เปน|วงเงิน|ยอด|ยอย|สุทธิ|จานวน|โครงการ|กิจกรรม|รายการ|รายจาย|แผน|ผลผลิต|หมวด|คา|หนา"
     r"|ประเดน|(?:กลุม)?จังหวัด|สานัก|บาท)|(?:ยอด)?ยก(?:ไป|มา)$|(?:grand|sub)?total|ทัง(?:หมด|สิน)$|งบประมาณรวม"
 )
+# Matches one year's row in the payment schedule of a multi-year commitment.
 _SCHEDULE: Final = re.compile(r"ปิ(?:งบประมาณ)?(?:พศ)?\d{4,8}(?:ตัง|ผุกพัน)|(?:ตัง|ผุกพัน)งบ(?:ประมาณ)?ปิ")
+# Matches the label of the whole cost, which can precede such a schedule.
 _WHOLE_COST: Final = re.compile(r"(?:งบประมาณ|วงเงิน)(?:รวม)?ทังสิน|เงิน(?:นอก)?งบประมาณ$")
+# Matches the three digits that follow a thousands separator.
 _THOUSANDS: Final = re.compile(r"\d{3}(?:\.\d\d)?")
 _FISCAL_YEAR: Final = re.compile(r"(?:ปีงบ|ประจำปี|FY|[Ff]iscal year)\D{0,20}\d{2,4}")
 

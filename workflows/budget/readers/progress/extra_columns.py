@@ -1,4 +1,8 @@
-"""Reads the optional columns of a year's project list: code, rank, screening result and flagship mark."""
+"""Reads the marks of a year's project list, which are its optional columns.
+
+They hold the code, the rank, the flagship flag and the screening result: Y1 (supported), Y2 (in reserve) or
+unsupported.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +21,7 @@ _RESULTS: Final = {
     "Y2": re.compile(r"(?<![a-z])y2|(?<!ไม่)เกินกรอบ|^(?:บัญชี|โครงการ)*สำรอง$"),
     "unsupported": re.compile("^ไม่.{0,12}(?:สนับสนุน|ผ่าน|อนุมัติ|จัดสรร)"),
 }
+# Matches the ways of writing "no" in the flagship column, including an empty cell.
 _NO: Final = re.compile("ไม่.*|no?|false|0|ทั่วไป|ปกติ|[☐□✗]|", re.IGNORECASE)
 
 
@@ -56,6 +61,7 @@ def marks_of(table: SheetTable) -> dict[int, Marks]:
         }
         code, rank, result, flagship = (texts.get(columns.get(name, -1), "") for name in MARKS)
         worded_cells = [text for text in texts.values() if any(map(str.isalpha, text))]
+        # A row with a single leading text is a heading, unless it begins with "รวม" (total).
         if (
             len(worded_cells) == 1
             and worded_cells[0] == next(iter(texts.values()))

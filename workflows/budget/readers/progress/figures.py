@@ -1,4 +1,9 @@
-"""Reads the amounts and percentages of one table."""
+"""Reads the amounts and percentages of one table in an office's progress sheet.
+
+Offices lay out their sheets freely, so the meaning of a column is inferred from its Thai heading and its values.
+`Proposals` puts unclear cases to the user. `COMMITTED` is a contract's value including payments, `ORDERS` is only its
+unpaid part, and `ON_BEHALF` is what another office paid. GFMIS is the government's accounting system.
+"""
 
 from __future__ import annotations
 
@@ -39,19 +44,24 @@ from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide
 COMPLETE: Final = 100
 _TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
 _NET: Final = "สุทธิ|หลังโอน|หลังปรับ|net"
+# Matches the heading of a single period's amount, such as "brought forward" or "this month".
 _PERIOD: Final = re.compile(
     "ยกมา|(?:เดือน|ไตรมาส|งวด|ครั้ง)(?:ก่อน|ที่แล้ว)|^(?!.*(?:สะสม|ถึง)).*(?:เดือน|ไตรมาส|งวด|ครั้ง|สัปดาห์)นี้"
 )
+# Matches the heading of a partial amount, such as own payments, one expense category or one instalment.
 _PART: Final = re.compile(
     "เอง|ลงทุน|งบดำเนินงาน|(?:งบ|รายจ่าย)ประจำ(?!ปี)|อุดหนุน|รายจ่ายอื่น|^(?!.*(?:สะสม|ถึง|หลัง|ปรับ|รวม)).*(?:งวด|ครั้ง|รอบ)(?:ที่)?[0-9]"
 )
+# Matches an amount that is followed by its percentage in brackets.
 _WITH_SHARE: Final = re.compile(r"([\d,.]+) ?\((?:[\d.]+ ?%|ร้อยละ ?[\d.]+)\)")
+# If a field has several columns, these heading patterns narrow the choice in order.
 _PREFERRED: Final = {
     ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", "^(?!.*ขอ(?!ง))", _TOTAL),
     ORDERS: ("คง|ค้าง|ยังไม่", _TOTAL),
     PAID: ("สะสม|cumulative", _TOTAL),
     PROGRESS: ("ร้อยละ",),
 }
+# The percentages that the texts "finished" and "not started" stand for.
 _STATUS: Final = {COMPLETE: "(?:ดำเนินการ)?(?:แล้วเสร็จ|เสร็จ(?:สิ้น|แล้ว)*)", 0: "ยังไม่(?:ได้|เริ่ม|ดำเนินการ)+"}
 _DASH: Final = re.compile(r"[-–—−][-–—−\s]*")
 _MIN_EVIDENCE_RATIO: Final = 10  # The rows needed for one interpretation per row that supports the other.
@@ -69,6 +79,8 @@ class Figures:
         self._rows = rows
         self._summed: set[str] = set()
         self.columns = {name: self._choose_columns(name) for name in (*MONEY, PROGRESS)}
+        # If the chosen payment column is a total, it already includes the payments by other offices. "เอง" marks own
+        # payments.
         has_own_part = any(
             "เอง" in column.heading and column.field == PAID and column not in self.columns[PAID]
             for column in table.columns
@@ -195,6 +207,7 @@ class Figures:
         ):
             return
         amounts = ([self.amount(row, name) or 0 for name in (ALLOTTED, ORDERS, PAID)] for row in self._rows)
+        # The sum must exceed the budget by about 1%, and more than a third of the rows must show this.
         includes_payments = [
             paid <= ordered <= budget < (ordered + paid) * 99 // 100
             for budget, ordered, paid in amounts

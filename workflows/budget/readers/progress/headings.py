@@ -1,4 +1,8 @@
-"""The headings of progress sheets and of GFMIS reports."""
+"""Recognises the column headings of offices' progress sheets and of GFMIS reports.
+
+GFMIS is the government's accounting system. The patterns match Thai and English headings whose spaces and punctuation
+have been removed.
+"""
 
 from __future__ import annotations
 
@@ -23,23 +27,31 @@ from workflows.plans.content.project_reader import headings as projects
 
 ALLOTTED = "allotted"
 PAID = "paid"
+# Payments that another office made for the project.
 ON_BEHALF = "on_behalf"
+# The amount of a reserve (Y2) project.
 STANDBY = "standby"
 PROGRESS = "progress"
 COMMITTED: Final = "committed"  # Includes the payments.
 ORDERS: Final = "open_orders"  # Excludes the payments.
 SATANG_PART: Final = "satang"  # The satang part of the amount in the column to the left.
 MONEY: Final = (ALLOTTED, COMMITTED, ORDERS, PAID, ON_BEHALF, STANDBY)
+# "unit" is the responsible office, and "mark" is the row's key in a sheet that this application prefilled.
 TEXTS: Final = ("code", "name", "activity", "unit", "issue", "note", "category", "mark")
 MARKS: Final = ("code", "rank", "result", "flagship")
 OBSTACLES: Final = re.compile("ปัญหา|อุปสรรค|สาเหตุ|obstacle|problem", re.IGNORECASE)
+# A column that resembles a figure but is not read, such as a target or a remaining balance.
 _OTHER: Final = "other"
 _PERCENT: Final = re.compile("ร้อยละ|%|เปอร์เซ็น|percent", re.IGNORECASE)
+# Words for the progress of the work.
 _WORK: Final = "(?:ความ)?(?:ก้าวหน้า|คืบหน้า|สำเร็จ)|ผลงาน|ผล(?:การ)?(?:ดำเนิน(?:งาน|การ)|ปฏิบัติงาน|ก่อสร้าง)"
+# Optional words before the name of an amount, such as "total".
 _SUM_OF: Final = "(?:ผล|การ|ยอด|รวม|จำนวน|วงเงิน|เงิน|งบประมาณ|งบ|มูลค่า|ที่|total|amount|cumulative)*"
 _ORDER: Final = "(?:po|ใบสั่งซื้อ|ก่อหนี้|ผูกพัน)+"
 PAID_AND_ORDERED: Final = f"(?:เบิกจ่าย(?:สะสม|แล้ว)?(?:รวม|และ)?{_ORDER}|{_ORDER}(?:รวม|และ)?เบิกจ่าย)"
+# A unit in brackets that shows a count instead of money, such as people or kilometres.
 _COUNTED: Final = re.compile(r"\((?:งวด|ครั้ง|คน|ราย|แห่ง|ไร่|รุ่น|ครัวเรือน|กม\.?|เมตร|โครงการ|กิจกรรม|รายการ)\)")
+# Words for planned amounts, last year's amounts, differences, document numbers and refunds.
 _NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา|(?:สูง|ต่ำ)กว่า|ผลต่าง|เพิ่มขึ้น|ลดลง|เลขที่|^(?!.*หัก).*คืน")
 _match_progress_heading: Final = field_finder(
     (
@@ -71,6 +83,7 @@ _match_progress_heading: Final = field_finder(
         ),
     )
 )
+# The fields that are also accepted under the headings of a project list.
 _SHARED: Final = (*TEXTS, NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
 
 

@@ -1,4 +1,9 @@
-"""Finds the fiscal year and the date for which a table states its figures."""
+"""Finds the fiscal year and the date for which a table of a progress sheet states its figures.
+
+The fiscal year runs from October to September. The patterns match Thai and English dates, whose years are usually in
+the Buddhist era (2569, or 69 for short). `Proposals` shows the result in the import preview, where the user can correct
+it.
+"""
 
 from __future__ import annotations
 
@@ -40,8 +45,10 @@ _MONTH: Final = (
 _MONTH_WORD: Final = re.compile(_MONTH)
 _MONTH_AND_YEAR: Final = re.compile(rf"(?:(?<![\d.])([0-3]?\d) ?)?({_MONTH})[ _-]*(?:พ\.ศ\. ?)?(\d{{4}}|\d\d)(?!\d)")
 _NUMERIC_DAY: Final = re.compile(r"\d[./ -]\d\d?[./ -]\d")
+# A date without separators, such as 310369.
 _COMPACT_DAY: Final = re.compile(r"(?<!\d)(0[1-9]|[12]\d|3[01])(0[1-9]|1[0-2])((?:25)?[67]\d)(?!\d)")
 _YEAR_AND_MONTH: Final = re.compile(r"(2[05]\d\d)[-_. ](0[1-9]|1[0-2])")
+# A year such as 2569 or "Q2-69", unless it is part of a range.
 _BARE_YEAR: Final = re.compile(
     r"^(?!.*\d\d ?[-–] ?\d\d)(?:.*?(?<!\d)(25[5-9]\d)|.*?(?:งบ|[Qq][1-4])[ _.-]*([67]\d))(?!\d)"
 )
@@ -92,14 +99,14 @@ class ReportingPeriod(NamedTuple):
 
 
 def table_period(
-    proposals: Proposals, paid: Sequence[SheetColumn], row_years: set[int], target_year: int | None
+    proposals: Proposals, paid_columns: Sequence[SheetColumn], row_years: set[int], target_year: int | None
 ) -> ReportingPeriod:
     """Return the period from the titles and the sheet's name.
 
     `row_years` holds the years that the rows name.
     """
     table = proposals.table
-    title_period, source = _period_from_titles(proposals, paid)
+    title_period, source = _period_from_titles(proposals, paid_columns)
     sheet_period = _period_from_sheet_name(table.sheet.name or "")
     is_dated = bool(title_period.day or title_period.month)
     dated_period = title_period if is_dated else sheet_period
@@ -132,12 +139,14 @@ def table_period(
     )
 
 
-def _period_from_titles(proposals: Proposals, paid: Sequence[SheetColumn]) -> tuple[ReportingPeriod, CellRef | None]:
+def _period_from_titles(
+    proposals: Proposals, paid_columns: Sequence[SheetColumn]
+) -> tuple[ReportingPeriod, CellRef | None]:
     """Return the period in the titles and headings, and the first cell that states any of it."""
     table = proposals.table
     empty_columns = [column for column in table.columns if not proposals.sample(column.at) and not column.field]
     titles = [title for title in titles_of(table) if title.source.row]
-    titles += [Title(column.heading, proposals.heading_of(column)) for column in (*empty_columns, *paid[-1:])]
+    titles += [Title(column.heading, proposals.heading_of(column)) for column in (*empty_columns, *paid_columns[-1:])]
     year = month = day = source = None
     for title, cell in titles:
         text = canonical(title[:300])

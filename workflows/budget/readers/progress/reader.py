@@ -1,4 +1,8 @@
-"""Reads a progress sheet. A plain project list is read as a progress sheet without figures."""
+"""Reads a progress sheet, which is an office's spreadsheet of projects with their spending and progress.
+
+A plain project list is read as a progress sheet without figures. Its marks are the optional columns: code, rank,
+screening result and flagship flag.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,7 @@ from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.vocabulary.budget_names import units_in_title
 from workflows.plans.content.project_reader.reader import read_projects
 
+# Matches other funders: ministries, departments, local governments and the private sector.
 _OTHER_SOURCE: Final = re.compile("กระทรวง|กรม|อปท|อบจ|อบต|เทศบาล|ท้องถิ่น|เอกชน")
 
 
@@ -110,6 +115,7 @@ def _read_marks(
             continue
         sheet = sheets[layout.sheet]
         top = layout.header_rows[0]
+        # The four rows above the header are kept, because they may hold the table's title.
         sheet = replace(sheet, rows=[row for row in sheet.rows if top - 4 <= row.number <= layout.range.last_row])
         table = table_below(sheet, field_of, range(top, layout.header_rows[-1] + 1))
         user_columns = {

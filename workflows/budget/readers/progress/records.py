@@ -21,7 +21,9 @@ class ProgressLine:
     activity: str = ""
     code: str = ""
     mark: str = ""  # Distinguishes projects with equal names in the prefilled sheet.
+    # The name of the responsible office.
     unit: str = ""
+    # The development issue, which is a theme of the plan.
     issue: str = ""
     place: str = ""
     category: str = ""
@@ -39,7 +41,7 @@ class ProgressLine:
     obstacles: str | None = None  # empty if the row says that there are none
     remark: str | None = None  # `note` without the obstacles; None in a preview stored without this field
     rank: int | None = None
-    result: str = ""  # Y1, Y2 or unsupported
+    result: str = ""  # The screening result: Y1 (supported), Y2 (in reserve) or unsupported.
     flagship: bool = False
 
     @property

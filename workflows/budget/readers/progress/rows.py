@@ -1,4 +1,8 @@
-"""Reads the project rows of one progress table, skipping headings and subtotals."""
+"""Reads the project rows of one table in an office's progress sheet, skipping headings and subtotals.
+
+The field "unit" is the responsible office, and "mark" is the row's key in a sheet that this application prefilled.
+`Proposals` records guesses and questions for the import preview. GFMIS is the government's accounting system.
+"""
 
 from __future__ import annotations
 
@@ -66,10 +70,13 @@ _IDENTIFYING: Final = (
     OF_PROVINCE,
 )
 _DETAILS: Final = ("unit", "code", PLACE, OF_DISTRICT)
+# Matches the start of an office's name.
 _OFFICE: Final = re.compile("สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ|อำเภอ|แขวงทางหลวง|เทศบาล|องค์การ|อบ[จต]|ตำรวจภูธร")
+# Matches the label of a calculated row, such as a percentage, a remaining balance or a target.
 _DERIVED: Final = re.compile(
     r"(?:คิดเป็น|ร้อยละ|%|(?:งบประมาณ|งบ|ยอด|เงิน)*คงเหลือ|เป้าหมาย(?:การ)?(?:ไตรมาส|เบิก|ใช้จ่าย|$)|[สูงต่ำ/]+กว่าเป้า).{0,30}"
 )
+# Matches a heading that may name another budget year, such as that of carried-over money.
 _YEAR_SECTION: Final = re.compile(r"[\d. ]*(?:เงินกัน|งบ|ปีงบ)")
 _REPORT_DATE: Final = re.compile("วัน|เวลา|time|date", re.IGNORECASE)
 _NO_OBSTACLE: Final = re.compile("[- ]*(?:ไม่(?:มี|พบ)|none|no)(?:ปัญหา|และ|อุปสรรค|[-/. ])*", re.IGNORECASE)
@@ -122,14 +129,15 @@ class TableRows:
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         sheet = self._proposals.table.sheet.name or ""
-        groups = {"unit": _heading_group(sheet).get("unit", "")}
+        # The office, issue and project name that rows inherit from the sheet's name and from the rows above.
+        inherited = {"unit": _heading_group(sheet).get("unit", "")}
         lines = []
         for entry in entries:
             cells = entry.cells
             if entry.role is RowRole.HEADING:
-                groups.update(_heading_group(entry.text))
+                inherited.update(_heading_group(entry.text))
             elif entry.role is RowRole.DATA:
-                line = self._build_line(entry, groups)
+                line = self._build_line(entry, inherited)
                 area = self._text(cells, OF_PROVINCE)
                 if province.startswith("TH-") and province not in (units_named(area) or {province}):
                     self._findings.append(ReaderFinding(code=Code.OTHER_UNITS, text=area))
@@ -154,6 +162,7 @@ class TableRows:
     def _join_split_rows(self, rows: Sequence[RowCells]) -> Iterator[RowCells]:
         """Yield the rows, with actual figures and instalments joined to their project."""
         columns = self._columns
+        # Each payment column, with whether its heading says "cumulative".
         paid_columns = {
             column.at: "สะสม" in column.heading
             for column in self._proposals.table.columns
@@ -204,6 +213,7 @@ class TableRows:
         by_row = {line.at: line for line in lines}
         year: int | None = None
         month: int | None = None
+        # The projects count as repeating if at most two thirds of the lines are distinct.
         repeats = 3 * len({line.identity for line in lines}) <= 2 * len(lines)
         for cells in self._cells:
             if line := by_row.get(cells.at):
@@ -238,6 +248,7 @@ class TableRows:
         return not all(is_blank_cell(cells.values.get(column)) for column in columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
+        """Convert a row to an outline entry, and set its role if the row alone reveals it."""
         text_columns = (
             column
             for column, text in cells.texts.items()
@@ -357,7 +368,8 @@ class TableRows:
             below[entry.parent] += sum(amounts.values()) if amounts else below[entry]
         return rows[::-1]
 
-    def _build_line(self, entry: OutlineEntry, groups: dict[str, str]) -> ProgressLine:
+    def _build_line(self, entry: OutlineEntry, inherited: dict[str, str]) -> ProgressLine:
+        """Build the line of a data row. An activity's row takes missing values from its project's heading row."""
         cells = entry.cells
         figures = self._figures
         heading = _project_of(entry)
@@ -368,13 +380,13 @@ class TableRows:
         if not self._text(cells, "name") and not self._text(cells, "activity"):
             name = ""
         elif project is entry and self._columns["name"] and self._text(cells, "activity"):
-            name = self._text(cells, "name") or groups.get("name") or name
+            name = self._text(cells, "name") or inherited.get("name") or name
             activity = entry.text
-        groups["name"] = name
+        inherited["name"] = name
         row_marks = self._marks[cells.at.row]
         project_marks = self._marks[project.cells.at.row]
         texts = {
-            field: self._text(cells, field) or self._text(project.cells, field) or groups.get(field, "")
+            field: self._text(cells, field) or self._text(project.cells, field) or inherited.get(field, "")
             for field in ("unit", "issue", "category", PLACE, OF_DISTRICT)
         }
         note, remark, obstacles = self._notes(cells) or self._notes(project.cells) or ("", "", None)
@@ -429,6 +441,7 @@ class TableRows:
         return note, remark, obstacles or ("" if no_obstacle_columns else None)
 
     def _year_of(self, cells: RowCells) -> int | None:
+        # Remove number formatting from a year, as in "2,569.00".
         return read_year(re.sub(r"(?<=^2)[,. ]|[.,]00?$", "", periods.plain_number(self._text(cells, YEAR))))
 
     def _month(self, cells: RowCells) -> PartialDate | None:

@@ -19,6 +19,7 @@ from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _PLAN: Final = re.compile("แผน(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|เป้าหมาย|planned|plan", re.IGNORECASE)
 _ACTUAL: Final = re.compile("ผล(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|(?:ผล|จ่าย)?จริง|actual", re.IGNORECASE)
+# Match the Thai labels "instalment N", "first instalment", and other payments such as an advance.
 _INSTALMENT: Final = re.compile(r"\d*(?:เบิก|จ่าย|เงิน)*(?:งวด|ครั้ง)(?:งาน)?(?:ที่)?(?:\d|สุดท้าย)")
 _FIRST: Final = re.compile(r"(?:งวด|ครั้ง)(?:งาน)? ?(?:ที่)? ?[1๑](?!\d)")
 _PAYMENT: Final = re.compile(r"(?:เบิก|จ่าย|เงิน|ค่าจ้าง)+(?:เพิ่ม(?:เติม)?|ล่วงหน้า\d*)|(?:เบิก|จ่าย)+|ฎีกา(?:เลข)?(?:ที่)?\d+")

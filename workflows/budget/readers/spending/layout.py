@@ -1,4 +1,8 @@
-"""Finds the table of provinces in a sheet, and what its titles and footnotes state."""
+"""Finds the table of provinces in a sheet of the Comptroller General's weekly spending report.
+
+It also reads the date, the money unit and the targets from the Thai titles and footnotes. A unit is a province or
+cluster, which a row identifies by its name or by its code in GFMIS, the government's accounting system.
+"""
 
 from __future__ import annotations
 
@@ -23,10 +27,12 @@ from workflows.imports.readers.values.dates import month_of, read_date
 from workflows.imports.readers.vocabulary.budget_names import units_named
 
 AMOUNTS: Final = ("budget", "committed", "paid")
+# The number of rows at the top and bottom of a sheet that are searched for titles, headings and footnotes.
 _EDGE_ROWS: Final = 30
 _EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
 _ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
 _ANY_BUDGET: Final = "any_budget"  # Used only if no column has the budget after transfers.
+# The first match decides. The empty key catches columns to ignore, such as percentages and targets.
 _HEADINGS: Final = {
     "": "ร้อยละ|%|เป้าหมาย|คงเหลือ|ใช้จ่าย|แผน|ยังไม่|เบิกจ่าย.*(?:po|ก่อหนี้)|(?:po|ก่อหนี้).*เบิกจ่าย",
     "code": "รหัส",
@@ -38,9 +44,11 @@ _HEADINGS: Final = {
 }
 _CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")
 _AS_OF: Final = re.compile(r"(?:ถึง|ณ|\d [-–]) ?(?:วันที่)? ?(\d{1,2} ?\D{3,22}\d{2,4}|[\d/.-]{6,10})")
+# Matches "printed on", whose date must not be taken for the date of the figures.
 _PRINTED: Final = re.compile("(?:พิมพ์|เรียก|ออก|จัดทำ)(?:รายงาน|ข้อมูล)? ?ณ")
 _PARTIAL: Final = re.compile("(?:เบิก|ใช้)จ่าย(?:เงิน|งบประมาณ|งบ|รายจ่าย| )*(?:(?P<carried>กันไว้)|ลงทุน(?! ?(?:และ|ร้อยละ)))")
 _YEAR: Final = re.compile(r"ปี(?:งบประมาณ)? ?(?:พ\. ?ศ\.)? ?(2[56]\d\d)")
+# Matches a footnote's "spending (or payment) target for", its month and year, and the text that follows.
 _TARGET: Final = re.compile(r"เป้าหมายการ(ใช้|เบิก)จ่าย ?เดือน ?(\D{3,12}?) ?(?:พ\.ศ\. ?)?(2[56]\d\d)((?:(?!เป้าหมาย).)*)")
 
 
@@ -112,6 +120,7 @@ def find_table(sheet: Sheet) -> SpendingTable | None:
             for next_row in sheet.rows[index + 1 : index + 2]
             for column in amounts.values()
         )
+        # If the next row subdivides these columns, the headings are not complete yet.
         is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in subheadings)
         if not is_divided and all(("all", name) in amounts for name in AMOUNTS):
             text = _text([*sheet.rows[: index + 1], *sheet.rows[-_EDGE_ROWS:]])

@@ -1,4 +1,7 @@
-"""Reads each unit's budget, commitments and payments, and checks them against the report's own totals."""
+"""Reads the Comptroller General's weekly report on the spending of all provinces and clusters (units).
+
+Each unit's budget, commitments and payments are checked against the report's own totals.
+"""
 
 from __future__ import annotations
 
@@ -51,6 +54,7 @@ class SpendingFile:
     as_of: dt.date | None
     fiscal_year: int | None  # C.E.
     notices: dict[str, str]
+    # Each target's fiscal month, kind of expense, measure and percentage.
     targets: list[tuple[int, str, str, str]]
 
 
