@@ -97,9 +97,8 @@ class SplitForm:
             if key not in leading_ids and _matches_search(target, search_terms)
         ]
         others.sort(key=lambda target: (not target.open, not target.is_planned))
-        return [*(self._targets[key] for key in leading_ids), *others[:_MAX_OTHER_ACTIVITIES]], len(
-            others[_MAX_OTHER_ACTIVITIES:]
-        )
+        listed = [*(self._targets[key] for key in leading_ids), *others[:_MAX_OTHER_ACTIVITIES]]
+        return listed, len(others[_MAX_OTHER_ACTIVITIES:])
 
 
 def _matches_search(target: MatchTarget, search_terms: Sequence[str]) -> bool:
