@@ -1,4 +1,8 @@
-"""Declares consultations, surveys, committees and partnerships to the web application."""
+"""Declares consultations, surveys, committees and partnerships to the web application.
+
+The number in `Ordered` sorts an entry among those of all feature areas. A navigation page's `key` is its keyboard
+shortcut.
+"""
 
 from __future__ import annotations
 

@@ -29,6 +29,7 @@ from workflows.processes.bindings.waiting import waiting_of
 def meeting_action(read: Reading, document: Document, page: PlanPage, step: StepView | None) -> NextAction | None:
     """Return the work that comes before a task, or that can be done while the public may still comment."""
     if step is None:
+        # `WINDOW` is the wait for the end of the public comment period.
         is_window_open = any(pending.step == WINDOW for pending in page.pending)
         return _answers_action(read, document, page.rounds[-1]) if is_window_open else None
     if (step.process_id, step.element_id) == MINUTES and page.rounds:
@@ -58,6 +59,7 @@ def _answers_action(read: Reading, document: Document, round_: RoundView) -> Nex
     if not (count := opinions.held + opinions.unanswered):
         return None
     text = _("Opinions without an answer: %(count)s. You can answer them while more arrive.", count=count)
+    # "desk" is the overview page of the round's opinion register.
     url = register.url("desk") if register.may_work else ""
     return NextAction(_("Answer the opinions received"), text, url, _("Open the register"))
 

@@ -1,4 +1,8 @@
-"""Finds opinions, meetings, agreements and stakeholders for the global search."""
+"""Finds opinions, meetings, agreements and stakeholders for the global search.
+
+Each source has one function that finds ranked hits and one that describes them. A result's `tone` is the style of its
+status badge: "done" for success and "due" for a warning.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +59,7 @@ def _describe_opinions(search: SearchRequest, matches: Sequence[OpinionSearchHit
     for match in matches:
         opinion, consultation = opinions[match.id]
         plan = searched_plans(search)[consultation.document_id]
+        # `partner_text` is set if the user belongs to a partner office, which has limited access to the plan.
         reads_answer = match.partner_text is None or match.is_assigned or consultation.answered_at is not None
         status, tone = _opinion_status(opinion) if reads_answer else ("", "")
         yield Result(
@@ -81,6 +86,7 @@ def _opinion_url(match: OpinionSearchHit, opinion: Opinion, plan_key: str, numbe
         return url_for("opinions.register", **place, number=number, state=opinion.state, only=opinion.id)
     if match.is_assigned:
         return url_for("opinions.group", **place, number=number, group_id=opinion.group_id)
+    # This is the plan's own list of opinions, which partners may read.
     return url_for("plans.spoken", **place, round=number, after=opinion.id - 1)
 
 

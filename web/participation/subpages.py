@@ -1,4 +1,8 @@
-"""The pages about meetings, opinions, surveys and partners that the search offers."""
+"""The pages about meetings, opinions, surveys and partners that the search offers.
+
+Each has an endpoint and optional extra keywords. The function of each group finds the unit or round that the pages'
+URLs need for the current user.
+"""
 
 from __future__ import annotations
 

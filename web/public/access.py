@@ -1,4 +1,7 @@
-"""The access table of the public site, which states the expected response at each route."""
+"""The access table of the public site, which states the expected response at each route.
+
+Everybody gets the same response. `UNKNOWN` as a response is 404, and `CHECKED` means that the input is invalid.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,7 @@ from web.core.permissions.access_terms import EVERYBODY, AccessTarget, ExpectedR
 
 _UNKNOWN: Final = line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN)
 _OPEN: Final = (line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN), _UNKNOWN)
+# Pages that respond with 404 until their content is published.
 _NOT_YET: Final = (
     line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),
     _UNKNOWN,

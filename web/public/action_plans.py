@@ -20,6 +20,7 @@ from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.public_editions import announced_action_plans, find_sealed
 
 _ANNOUNCING_PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan")
+# Task forms prefix their input names with "v:".
 _URL_INPUT: Final = "v:url"
 
 

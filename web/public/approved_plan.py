@@ -1,4 +1,4 @@
-"""The approved edition of a plan: its topics and chapters, its images and its generated book."""
+"""The public pages of a plan's approved edition: its topics, chapters, images and generated PDF book."""
 
 from __future__ import annotations
 
@@ -61,6 +61,7 @@ def read_plan(unit: str, cycle: str) -> Response:
                 render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame)
             )
         page = paginate_by_length(topic.entries, lambda entry: len(entry.said))
+        # The template is shared with drafts, for which `heard` is the consultation round.
         return cacheable_response(
             render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame)
         )

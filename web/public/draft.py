@@ -1,4 +1,8 @@
-"""The pages that show the draft under consultation by topic, and the released opinions on it."""
+"""The public pages that show a draft plan under consultation, and the opinions on it.
+
+Only texts that a moderator has released are shown. An object is a part of the plan, such as a project, and a book is a
+plan that was uploaded as a file. Templates get the consultation round as `heard`.
+"""
 
 from __future__ import annotations
 

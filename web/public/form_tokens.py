@@ -17,6 +17,7 @@ from itsdangerous import BadData, URLSafeSerializer
 from workflows.participation.opinions.intake.rate_limits import Doubt
 
 _COST: Final = 1_000  # rounds of PBKDF2 for one try
+# the range for the number of tries that a solution takes
 _TRIES: Final = range(150, 350)
 _CHALLENGE_LIFETIME: Final = dt.timedelta(days=1)  # so that nobody can stockpile solved challenges
 
@@ -32,6 +33,7 @@ class TicketCheck(NamedTuple):
     """The result of checking the ticket of a submitted form."""
 
     nonce: str  # known only to the sender
+    # the reason for holding the submission for a moderator, if any
     doubt: Doubt | None
     was_open: bool = False  # whether the round was open when the form was shown
     ticket: Ticket | None = None

@@ -1,4 +1,7 @@
-"""Texts about a plan's status, forum and budget, which the pages, posters and link previews share."""
+"""Texts about a plan's status, forum and budget, which the pages, posters and link previews share.
+
+The forum is the public meeting of a consultation round.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Shows the public form for an opinion, and stores what is submitted."""
+"""Shows the public form for an opinion on a draft plan, and stores what is submitted.
+
+The form has no session. It carries a signed ticket with a proof-of-work challenge, and a failed check is a "doubt" that
+holds the opinion for a moderator. `about` is the UID of the part of the plan that is commented on, and `passage` its
+paragraph. The sender gets a secret receipt code.
+"""
 
 from __future__ import annotations
 
@@ -99,6 +104,7 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, ent
     is_late = not public_submission.is_in_time(round_, read.now - grace_of(ticket_check))
     return render_template(
         "public/say.html",
+        # the consultation round
         heard=round_,
         entry=entry,
         errors=form.errors,
@@ -144,9 +150,11 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         given_at=uow.now,
         sector=form.sector(),
         area=area,
+        # the subject as text
         on_what=name,
         about=about,
         passage=passage,
+        # the idempotency key
         once=tickets.mark("once", ticket_check.nonce)[:16].hex(),
     )
     context = public_submission.SubmissionContext(
@@ -154,6 +162,7 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         source=source_of(tickets, uow.now),
         doubt=ticket_check.doubt,
         grace=grace_of(ticket_check),
+        # the sender agrees that a late opinion goes to the next round
         may_wait="next" in request.form,
         contact=encrypt_contact(settings, email, code) if email else None,
     )

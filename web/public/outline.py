@@ -1,4 +1,7 @@
-"""Turns a sealed edition into the public outline: topics, with an entry for each object and paragraph.
+"""Turns a submitted edition of a plan into the outline that the public reads.
+
+The outline has topics, with an entry for each object (such as a project or an indicator) and each paragraph. An issue
+is a development theme that groups projects.
 
 Only the fields that this module names are published. Authors, open corrections and answers to findings never are.
 """
@@ -51,6 +54,7 @@ from workflows.plans.documents.rendering import layout
 from workflows.plans.documents.rendering.style import shipped_layout
 from workflows.plans.references.names import ReferenceNames
 
+# Pairs of a label and a text.
 Facts = tuple[tuple[str, str], ...]
 _MAX_FUZZY_SEARCH_LENGTH: Final = 100
 
@@ -62,9 +66,11 @@ class OutlineEntry:
     uid: str
     kind: Kind
     text: str
+    # the position of the block in its chapter
     passage: int | None = None
     brief: Facts = ()
     details: Facts = ()
+    # the budget, in hundredths of a baht
     satang: int = 0
     districts: frozenset[str] = frozenset()
     undivided: int = 0  # a total without years, which no sum of the plan includes
@@ -174,6 +180,7 @@ class PublicPlanOutline:
         }
         generated: dict[str, list[OutlineEntry]] = {}
         for part, _title, start in layout.parse_layout(shipped_layout())[layout.BOOK][layout.PART]:
+            # The host is the chapter to which the layout appends this part.
             if host := next((chapter for chapter in content.every(Section) if is_host(chapter.body.name, start)), None):
                 items = (item for source in sources.get(part, ()) for item in content.within(source.uid))
                 entries = self._links if part == layout.BOOK_LINKS else self.entries(items)

@@ -33,7 +33,7 @@ PUBLIC_ON_PURPOSE: Final = {
 }
 """The fields whose personal data is not masked, each with the reason."""
 PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
-"""Public pages outside the public site. They are listed here because an area may not import this module."""
+"""Public pages outside the public site. They are listed here because their packages may not import this module."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
@@ -164,6 +164,7 @@ def _masked_paragraph(markup: str, allowed: frozenset[str]) -> str:
     whole = "".join(texts)
     if _masked_text(whole, allowed) == whole:
         return markup
+    # Offsets refer to the normalised text (`mended`), in which the replacements are found.
     offsets = (len(mended(before)) for before in accumulate(texts[:-1]))
     tags = deque(zip(offsets, parts[1::2], strict=True))
     output: list[str] = []

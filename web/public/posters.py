@@ -1,6 +1,6 @@
 """Serves the poster, the one-page summary and the preview image for LINE.
 
-They are cached by their content, and only a limited number are rendered each minute.
+All three are called notices. They are cached by their content, and only a limited number are rendered each minute.
 """
 
 from __future__ import annotations

@@ -73,6 +73,7 @@ def _project_list_context(session: Session, content: Content) -> dict[str, objec
         rows = [project for project in rows if project.uid in matching_uids]
     page = paginate_by_length(rows, lambda project: len(project.said))
     satang = sum(project.satang for project in rows)
+    # These amounts are not divided by year, so the plan's sums do not include them.
     undivided = sum(project.undivided for project in rows)
     return {"districts": districts, "chosen": chosen, "page": page, "satang": satang, "undivided": undivided}
 

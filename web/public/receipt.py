@@ -71,7 +71,7 @@ def receipt(code: str) -> Response:
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
 def change(code: str, act: str) -> Response:
-    """Correct or withdraw an opinion, or add or remove an email address.
+    """Correct or withdraw an opinion, or add ("tell") or remove ("forget") an email address.
 
     If a correction comes too late, the form for a new opinion is shown instead.
     """
@@ -115,6 +115,7 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
     is_answered = consultation.published_at and opinion.disposition
     return render_template(
         "public/receipt.html",
+        # the consultation round
         heard=public_queries.as_public(session, round_, now=read.now),
         code=format_code(code),
         opinion=opinion,
@@ -123,6 +124,7 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
         group=answer_rows(session, round_, OpinionGroup.id == opinion.group_id)[0]
         if is_answered and opinion.group_id
         else None,
+        # the published progress of the projects that the answer promised
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
         skips=[skip for skip in public_queries.skips_of(session, round_.document) if skip.round == consultation.round],

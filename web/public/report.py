@@ -1,4 +1,8 @@
-"""The public report of a round: the list of answers, a page for each answer, and the downloads."""
+"""The public report of a consultation round: its answers, a page for each, and the downloads.
+
+Each answer covers a topic, which is a group of opinions, and has a disposition such as accepted. Templates get the
+round as `heard`.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def report(unit: str, cycle: str, number: int) -> Response:
         skips = [skip for skip in public_queries.skips_of(session, round_.document) if skip.round == number]
         if not round_.consultation.published_at:
             return cacheable_response(render_template("public/report_coming.html", heard=round_, skips=skips))
+        # Each entry is a topic's ID, disposition and text length.
         index = answer_row_index(session, round_)
         topics = Counter(entry[1] for entry in index)
         chosen = requested if (requested := request.args.get("result")) in topics else None
@@ -43,9 +48,10 @@ def report(unit: str, cycle: str, number: int) -> Response:
             "chosen": chosen,
             "figures": tally_opinions(session, round_),
         }
-        lost = len({loss.effect.group_id for loss in losses_in(session, round_)})
+        # The topics whose promised change is no longer in the plan.
+        lost_topic_count = len({loss.effect.group_id for loss in losses_in(session, round_)})
         return cacheable_response(
-            render_template("public/report.html", heard=round_, skips=skips, lost=lost, **context)
+            render_template("public/report.html", heard=round_, skips=skips, lost=lost_topic_count, **context)
         )
 
 

@@ -1,4 +1,8 @@
-"""The public pages that list the provinces and show the status of each one's plans and rounds."""
+"""The public pages that list the provinces and show the status of each one's plans.
+
+A round ("hearing") is one public consultation on a draft, which templates get as `heard`. Its forum is its public
+meeting.
+"""
 
 from __future__ import annotations
 
@@ -93,6 +97,7 @@ def _status_page(code: str, cycle: str | None) -> Response:
         draft = public_queries.find_draft(session, round_) if round_ and round_.is_open else None
         years = public_queries.plans_of(session, unit)
         announced = next((key for key, document in years.items() if document.state == DocumentState.ANNOUNCED), None)
+        # `at` holds the plan's URL parameters.
         shown_cycle = plan.at["cycle"] if plan else None
         in_force = (
             public_queries.find_plan(session, unit, announced, now=read.now)
@@ -105,6 +110,7 @@ def _status_page(code: str, cycle: str | None) -> Response:
             plan=plan,
             document=plan and plan.document,
             heard=round_,
+            # a plan that was made outside the application
             registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
             outline=draft and outline_of(read.session, draft),
             totals=round_ and tally_opinions(session, round_),
@@ -112,6 +118,7 @@ def _status_page(code: str, cycle: str | None) -> Response:
             in_force=in_force,
             approved=approved_plan(session, plan) or approved_plan(session, in_force),
             years={key: document for key, document in years.items() if key not in {shown_cycle, announced}},
+            # the fiscal years whose project progress is published
             delivery_years=released_years(session, unit.code),
             action_plans=announced_action_plans(session, unit.code),
             surveys=open_surveys(session, unit.code, read.now),

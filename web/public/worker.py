@@ -1,4 +1,6 @@
-"""Emails the senders who left an address about the answers, and about lost or restored effects.
+"""Emails the senders of opinions who left an address.
+
+They are notified when the answers are published, and when a promised change is dropped from the plan or restored.
 
 Anybody can enter a stranger's address, so an email never contains text that the sender wrote.
 """
@@ -79,6 +81,7 @@ class Teller(Runner):
                 with connected(self._settings.mail_server) as connection:
                     connection.submit_email(message)
             except MailUnavailable as error:
+                # If the connection failed while this email was being sent, it may have arrived, so retries are limited.
                 self._record_attempt(
                     due, error.reason, is_final=error.over_letter and due.attempt >= _MAX_UNCERTAIN_ATTEMPTS
                 )
@@ -86,6 +89,7 @@ class Teller(Runner):
             except MailRefused as error:
                 self._record_attempt(due, error.code, is_final=error.final)
             except SealBroken:
+                # The address could not be decrypted with the current key.
                 self._record_attempt(due, "other_key", is_final=False)
             else:
                 self._record_attempt(due, "", is_final=True)
@@ -101,9 +105,9 @@ class Teller(Runner):
 
     def _build_email(self, due: contacts.DueEmail) -> EmailMessage:
         settings = self._settings
-        sealer = cipher_for_settings(self._settings)
+        cipher = cipher_for_settings(self._settings)
         decrypted = [
-            (sealer.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
+            (cipher.unseal(sealed, purpose=_PURPOSE).split(), is_admitted) for sealed, is_admitted in due.contacts
         ]
         (receiver, _code), _is_admitted = decrypted[0]
         codes = [code for (address, code), is_admitted in decrypted if is_admitted and address == receiver]

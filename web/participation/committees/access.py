@@ -1,4 +1,8 @@
-"""Meetings follow the permissions of participation. Only the unit's own staff download a pack."""
+"""The committee routes' rows in the access table, which lists the response that each role gets.
+
+Meetings have the same permissions as other participation records. Only the unit's own staff can download a pack, which
+is the PDF of a meeting's documents.
+"""
 
 from __future__ import annotations
 

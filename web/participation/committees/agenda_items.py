@@ -1,4 +1,8 @@
-"""The page on which an agenda item is discussed and resolved."""
+"""The page on which a committee's agenda item is discussed and resolved.
+
+It has two forms: `notes` for the discussion, recusals and votes, and the form of the task that waits for the
+resolution. The pending item is that task or other subject, and is None once it has been decided or withdrawn.
+"""
 
 from __future__ import annotations
 
@@ -94,6 +98,7 @@ def _render_item(
     agenda_item = item_of(meeting, notes.item_id)
     task = pending_item.task if pending_item else None
     presented_editions = parse_shown_editions(agenda_item.shown)
+    # If the user cannot complete the task, name the person or positions that can.
     recorder = ""
     if task and pending_item and pending_item.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}
@@ -106,10 +111,12 @@ def _render_item(
         notes=notes,
         is_due=meeting.day <= day_of(read.now),
         form=form,
+        # the editions that were presented to the committee
         shown=presented_editions,
         is_open=meeting.stage in OPEN,
         in_session=waiting_of(read, MEETING, [meeting])[0].at(HOLD) is not None,
         version=version_of(read, pending_item) if pending_item else None,
+        # a draft that is newer than those editions
         newer=newer_draft_for_task(read, task, presented_editions) if task else None,
         recorder=recorder,
         switch_to=position_for(read, present_user(), task) if recorder else None,

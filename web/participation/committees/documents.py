@@ -1,4 +1,4 @@
-"""Downloads a meeting's notice, minutes and pack."""
+"""Downloads a meeting's notice, its minutes and its pack, which is one PDF of all its documents."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The forms of a committee and of its meetings."""
+"""The forms of a committee and of its meetings.
+
+Task forms prefix the names of their inputs with `v:`. An `EditForm` detects concurrent edits, and with `merges`
+combines changes to different fields.
+"""
 
 from __future__ import annotations
 

@@ -9,6 +9,7 @@ from flask_babel import lazy_gettext as _l
 from workflows.participation.committees.models import AgendaSection, MeetingStage
 from workflows.participation.committees.quorum_and_votes import Presence, Share
 
+# Each stage has a label and the CSS class that colours its badge.
 STAGES: Final = {
     MeetingStage.DRAFT: (_l("Agenda in preparation"), ""),
     MeetingStage.CALLED: (_l("Notice issued"), "chip-due"),

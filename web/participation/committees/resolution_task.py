@@ -33,6 +33,7 @@ def resolution_slots(read: Reading, task: Task) -> Contribution | None:
             "number": meeting.number,
         }
     elif upcoming := next_meeting(read.session, unit, task.id):
+        # `matter` is the URL parameter with the key of the pending item to select.
         context["url"] = url_for("committees.show", meeting_id=upcoming.id, matter=TASK + task.id, _anchor="add")
     else:
         context["url"] = url_for("committees.new", unit=unit)

@@ -92,9 +92,11 @@ class ItemForm(EditForm[Meeting]):
     abstained = WholeNumber(_l("Abstentions"), required=False, one_of=True, within=_VOTES)
     casting = Checkbox(_l("The chair broke a tie"))
     dissent = LongText(_l("Dissent: who disagreed and why"), limit=MAX_TEXT, required=False, height=3)
+    # Task forms prefix their input names with "v:", so this is the task's outcome button.
     resolves = Button(name="v:outcome")
     refresh = Button()
     correct = Button()
+    # identifies the newer draft of the plan that the page mentioned, if any
     newer = Parameter(str)
     seen = LegacyVersion()
 

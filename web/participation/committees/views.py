@@ -1,4 +1,8 @@
-"""The pages that list, plan and run a committee's meetings."""
+"""The pages that list, plan and run a committee's meetings.
+
+Pending items await the committee's decision, and the form field `matter` holds their keys. To call a meeting is to
+issue its notice. `unit_frame` and `writable_frame` also refuse users who may not read or edit the unit's records.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +83,7 @@ def show(meeting_id: int) -> str:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         is_open = meeting.stage in OPEN
-        block = waiting_block(read, MEETING, meeting)
+        next_step = waiting_block(read, MEETING, meeting)
         may_edit = current_access(ParticipationAccess).may_write(meeting.unit)
         pending_items = pending_items_of(read, meeting) if is_open else {}
         agenda_keys = {item.source for item in meeting.items}
@@ -97,10 +101,10 @@ def show(meeting_id: int) -> str:
             ]
             if is_open
             else [],
-            block=block,
-            may_call=may_edit and block.case.offers(CALL, present_user().actor),
-            may_record=may_edit and block.case.at(HOLD) is not None,
-            may_close=may_edit and block.case.offers(HOLD, present_user().actor),
+            block=next_step,
+            may_call=may_edit and next_step.case.offers(CALL, present_user().actor),
+            may_record=may_edit and next_step.case.at(HOLD) is not None,
+            may_close=may_edit and next_step.case.offers(HOLD, present_user().actor),
             ends=meeting.ends or _suggested_closing_time(meeting, read.now),
             **documents.pack_state(read, meeting),
         )

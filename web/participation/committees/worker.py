@@ -1,4 +1,4 @@
-"""Makes meeting packs in the background."""
+"""Builds meeting packs in the background. A pack is one PDF of a meeting's notice and documents."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class PackMaker(PackJob):
     def run(self, payload: PackOrder, progress: Progress, /) -> Save:
         with self._app().test_request_context(), force_locale("th"), self._engine.reading() as read:
             meeting = read.session.get_one(Meeting, payload.meeting_id)
-            mark = meeting.agenda_mark
+            agenda_hash = meeting.agenda_mark
             sections = [*self._sections(read, meeting)]
             notice = notice_of(read, meeting)
         body, omitted = build_pack(notice.print("pdf")[0]["pdf"], sections, progress)
@@ -53,7 +53,7 @@ class PackMaker(PackJob):
         def save(uow: UnitOfWork) -> None:
             names = "\n".join(omitted)
             uow.session.merge(
-                Pack(meeting_id=payload.meeting_id, agenda_mark=mark, omitted=names, made_at=uow.now, body=body)
+                Pack(meeting_id=payload.meeting_id, agenda_mark=agenda_hash, omitted=names, made_at=uow.now, body=body)
             )
 
         return save
@@ -73,6 +73,7 @@ class PackMaker(PackJob):
             )
 
     def _documents(self, read: Reading, item: AgendaItem, pending_item: PendingItem) -> list[PackDocument]:
+        # `shown` is the version that was put on the agenda.
         if version_of(read, pending_item) != item.shown:
             raise ItemChanged
         if pending_item.scope:

@@ -1,4 +1,8 @@
-"""A unit's readers see the figures. Only its planners and committee secretary see invitees and check them in."""
+"""The invitation routes' rows in the access table, which lists the response that each role gets.
+
+Everyone who may read a unit's records sees the figures. Only its planners and committee secretary see invitees and
+check them in.
+"""
 
 from __future__ import annotations
 

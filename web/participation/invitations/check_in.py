@@ -1,4 +1,7 @@
-"""The check-in desk, and the page on which the printed list is ticked afterwards."""
+"""The check-in desk of a consultation meeting, and the page for copying the signed list afterwards.
+
+The desk's URL and template are called "door". A walk-in is a person who comes without an invitation.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +107,7 @@ def save_list(unit: str, round_id: int) -> Response:
     changed_fields = ((name, value) for name, value in request.form.items() if value != "unchanged")
     changes = {int(match[1]): value for name, value in changed_fields if (match := _PRESENCE_FIELD.fullmatch(name))}
     numbers = request.form.get("numbers", "")
+    # The presences that the page showed, for detecting a colleague's changes.
     shown = None
     if "shown" in request.form:
         shown = {int(number): presence for number, presence in _SHOWN_PRESENCE.findall(request.form["shown"])}
@@ -117,6 +121,7 @@ def save_list(unit: str, round_id: int) -> Response:
             theirs=PRESENCES[invitee.participation.presence or Presence.ABSENT],
             mine=PRESENCES.get(changes[invitee.invitation.id], "–"),
         )
+        # "due" is the warning style.
         flash(message, "due")
     flash(_("The attendance is saved, and appears in the form for the minutes."), "done")
     return redirect(url_for("invitations.show", unit=unit, round_id=round_id), 303)

@@ -54,6 +54,7 @@ def letters(unit: str, round_id: int) -> Response:
             if invitee.link.is_valid(read.now)
         ]
         if not recipients:
+            # "late" is the error style.
             flash(_("The link and its QR code no longer work."), "late")
             return redirect(meeting.url("show"), 303)
         original = build_master_letter(read, meeting.round, settings.printed_site_url)

@@ -20,6 +20,7 @@ PRESENCES: Final = {
     "represented": _l("Representative came"),
     "absent": _l("Not here"),
 }
+# Each result has a style ("done" for success, "due" for a warning, "late" for an error) and a message.
 RESULTS: Final = {
     "arrived": ("done", _l("Checked in")),
     "repeated": ("due", _l("Already checked in")),
@@ -27,7 +28,7 @@ RESULTS: Final = {
     "revoked": ("late", _l("This code was revoked. Ask who the person is before you check them in.")),
     "unknown": ("late", _l("This code is not valid for this meeting. Search by name instead.")),
 }
-FIGURES: Final = (  # in the order of `Figures`
+FIGURES: Final = (  # in the order of the fields of `SectorCounts`
     _l("Invitees"),
     _l("Sent a reply"),
     _l("Came to the meeting"),

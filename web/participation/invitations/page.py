@@ -30,6 +30,7 @@ blueprint = Blueprint("invitations", __name__, url_prefix="/participation/<unit>
 class MeetingPage:
     """A consultation meeting as the user may see it."""
 
+    # the unit's page header, with the user's permissions
     frame: UnitFrame
     round: Round
 

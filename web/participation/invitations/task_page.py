@@ -1,4 +1,8 @@
-"""Fills the form for the minutes with late invitees and the results of the check-in."""
+"""Fills the form for a consultation meeting's minutes with late invitees and the check-in results.
+
+A task form's inputs are named `v:<field>`, or `v:<list>:<row>:<field>` in a list. A row's ID is `s<index>` for a row
+that the task supplied and `n<number>` for an added one. A walk-in is a person who came without an invitation.
+"""
 
 from __future__ import annotations
 
@@ -52,6 +56,7 @@ def _round_of(read: Reading, task: Task) -> Round | None:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel with the headcount, a link to the meeting and suggestions for its chair."""
     round_ = _round_of(read, task)
     if (
         round_ is None

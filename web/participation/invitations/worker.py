@@ -70,6 +70,7 @@ class InvitationMailer(Runner):
                     log.warning("invitee_address_refused", invitation=invitation_id, reason=refusal.code)
         except MailUnavailable as error:
             reason = error.reason
+            # If the connection failed while this email was being sent, it may have arrived, so retries are limited.
             final = error.over_letter and attempt >= _MAX_UNCERTAIN
             is_reachable = False
         except MailRefused as error:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from web.participation.opinions import announce, exports, imports, register, release, report, views  # noqa: F401  # each adds its pages
+# each import registers its pages
+from web.participation.opinions import announce, exports, imports, register, release, report, views  # noqa: F401
 from web.participation.opinions import manual_entry as keying  # noqa: F401
 from web.participation.opinions import moderation as held  # noqa: F401
 from web.participation.opinions import reason_templates as reasons  # noqa: F401

@@ -1,4 +1,8 @@
-"""The access table of the opinion pages, which states each role's expected response at each route."""
+"""The access table of the opinion pages, which states each role's expected response at each route.
+
+`YES` means success, `CHECKED` that access is allowed but the input is invalid (422), `CONFLICT` 409 and `UNKNOWN` 404.
+Held opinions are those that await moderation.
+"""
 
 from __future__ import annotations
 
@@ -44,16 +48,16 @@ _DRAFTERS: Final = {
 
 def _access_rules(
     allowed_roles: Mapping[AccessTarget, frozenset[str]],
-    answer: ExpectedResponse = ExpectedResponse.YES,
+    response: ExpectedResponse = ExpectedResponse.YES,
     *,
     ends: ExpectedResponse = ExpectedResponse.YES,
 ) -> tuple[AccessLine, ...]:
-    """Return access rules in which the allowed roles get `answer`, or `ends` if the round has ended."""
+    """Return access rules in which the allowed roles get `response`, or `response_if_ended` after the round."""
     rules = (
         replace(
             rule,
             answers={
-                answer if original is ExpectedResponse.YES else original: roles
+                response if original is ExpectedResponse.YES else original: roles
                 for original, roles in rule.answers.items()
             },
         )

@@ -1,4 +1,7 @@
-"""The page for publicising a round, with its link, its poster and the unit's notes on the forum."""
+"""The page for publicising a consultation round.
+
+It has the round's public link, its poster and the unit's notes on the forum, which is the round's public meeting.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Loads the round that a URL refers to, with the current user's permissions for it."""
+"""Loads the consultation round that a URL refers to, with the current user's permissions for it.
+
+Drafters write the plan and answer its opinions in groups. A partner is another office with limited access to the plan,
+to which the drafters can assign groups.
+"""
 
 from __future__ import annotations
 
@@ -66,12 +70,12 @@ class RoundPage:
         return url_for(f"opinions.{page}", **self.place, **parameters)
 
     def render(self, template: str, **context: Any) -> str:
-        """Render a page that extends `opinions/_frame.html`."""
+        """Render a page that extends `opinions/_frame.html`. The template gets this object as `opened`."""
         return render_template(f"opinions/{template}", opened=self, words=labels, **context)
 
 
 def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> RoundPage:
-    """Return a round to its unit, reviewers and auditors, and with `or_owner` also to an assigned office.
+    """Return a round to its unit, its reviewers and auditors, and optionally to an assigned office.
 
     Raises:
         PlanNotFound: The round does not exist, or the user may not see its plan.
@@ -98,7 +102,7 @@ def open_round_for_editing(read: Reading, cycle: str, unit: str, number: int, *,
 
     Raises:
         NotAuthorized: The user is not a drafter.
-        AnswersFinal: The round has ended, and `or_ended` is false.
+        AnswersFinal: The round has ended, and `allow_ended` is false.
     """
     round_page = open_round(read, cycle, unit, number)
     if not round_page.is_drafter:

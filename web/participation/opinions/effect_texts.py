@@ -1,6 +1,7 @@
-"""Describes effects in the reader's language.
+"""Describes effects, which are the changes to a plan that the answers to opinions promised.
 
-Report files use the same Thai, from `workflows.participation.documents.opinion_answers`.
+These texts are in the reader's language. Report files use the same Thai, from
+`workflows.participation.documents.opinion_answers`. An effect is lost if a later edition does not contain it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The forms for the notes on a forum and for an opinion that staff enter."""
+"""The forms for the public notes on a consultation meeting (forum), and for entering an opinion."""
 
 from __future__ import annotations
 
@@ -94,6 +94,7 @@ class NewOpinionForm(OpinionFields):
     """Enters an opinion, starting from `suggested`."""
 
     seen = Hidden(str)  # a random text, so that a form that is sent twice adds one opinion
+    # saves the opinion and prints its receipt
     slip = Button()
 
     def __init__(self, suggested: EnteredOpinion | None = None) -> None:

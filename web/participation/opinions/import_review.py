@@ -1,4 +1,8 @@
-"""Summarises an import of opinions as counts and messages, for the web page and the command line."""
+"""Summarises an import of opinions as counts and messages, for the web page and the command line.
+
+A finding is a problem that the file reader noticed. In a preview row, `line.at` is its place in the file, `line.heard`
+is the opinion, and `about` is the part of the plan that its subject (`on_what`) was matched to.
+"""
 
 from __future__ import annotations
 

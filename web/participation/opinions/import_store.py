@@ -42,6 +42,7 @@ class OpinionReader(TableReader):
     kinds = (ImportKind.OPINIONS.value,)
 
     def __init__(self, way: str | None) -> None:
+        # the channel for rows that do not name one
         self.way = next((channel for channel in OpinionChannel if channel == way), OpinionChannel.PAPER)
         self.options = {"way": self.way}
 
@@ -79,6 +80,7 @@ def apply_opinions(
     )
     rejected = StoredOpinions([row.line for row in review.lines if row.import_outcome in REJECTED_OUTCOMES])
     stored.undo = dump(undo_record(uow.session, round_, review.lines))
+    # `known_by` begins with the hash of the opinion's text.
     keys = [row.line.known_by.partition(" ")[0] for row in review.lines if row.import_outcome is RowOutcome.KNOWN]
     mark_applied(stored, outcome=review.counts, rejected=dump(rejected), now=uow.now, item_keys=keys)
     return review

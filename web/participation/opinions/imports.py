@@ -1,4 +1,8 @@
-"""The import of a list of opinions. Its columns of names and personal numbers are never stored."""
+"""The pages that upload, preview, apply and undo an import of opinions into a consultation round.
+
+The list's columns of names and personal numbers are never stored. An import's `scope` is the round's ID, and `sent_id`
+in a URL is the stored import's ID.
+"""
 
 from __future__ import annotations
 
@@ -50,6 +54,7 @@ class OpinionImporter(TableImporter):
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
         round_page = open_round_for_entry(read, cycle, unit, number)
         self.scope = str(round_page.round.id)
+        # the round's URL parameters
         self.place = round_page.place
 
     @classmethod
@@ -131,6 +136,7 @@ def list_undo(cycle: str, unit: str, number: int) -> Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
         round_page = open_round_for_entry(read, cycle, unit, number)
+    # The field "act" holds the ID of the import's history entry.
     count = transact(lambda uow: withhold_imported_opinions(uow, round_page.within(uow), submitted_number("act")))
     flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
     return redirect(round_page.url("bring"), code=303)

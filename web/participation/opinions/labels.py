@@ -41,6 +41,7 @@ QUEUES: Final = {
     "in": _l("Admitted opinions"),
     "threats": _l("Threats kept as evidence"),
 }
+# The reasons for which an opinion is held for moderation.
 DOUBTS: Final = {
     "no_form": _l("not sent from our form"),
     "no_work": _l("browser check not completed"),
@@ -58,6 +59,7 @@ DOUBTS: Final = {
     "name": _l("may name somebody"),
     "threat": _l("may be a threat"),
 }
+# The tabs of the page on which texts are released to the public.
 RELEASES: Final = {"unread": _l("Texts to read"), "shown": _l("Published texts"), "hidden": _l("Texts not shown")}
 NOT_RELEASED: Final = {
     "changed": _l("Its sender or a colleague has changed it in the meantime. Read it again. You had:"),

@@ -1,4 +1,8 @@
-"""The pages for entering and correcting opinions by hand, and for printing their receipts."""
+"""The pages for entering and correcting opinions by hand, and for printing their receipts.
+
+In the URLs, to "key" is to type in, and a "slip" is a printed receipt with the code by which the sender can follow the
+opinion. The parameter `further` continues a series of entries, and `of` lists opinion IDs.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The page on which moderators admit or withhold opinions, and reverse those decisions."""
+"""The page on which moderators admit or withhold opinions, and reverse those decisions.
+
+A held opinion awaits moderation, and a withheld one has been rejected. The form sends the ID of the `newest` opinion
+that the page showed, so that a decision never covers opinions that arrived later.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +109,11 @@ def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., 
 
 
 def _requested_filters() -> dict[str, str]:
+    """Return the filters in the URL.
+
+    `why` is a reason for holding, `burst` the label of a flood of submissions, `same` the hash of a text, and `q` the
+    search words.
+    """
     filters = {name: request.args.get(name, "").replace("\0", "") for name in ("state", "why", "burst", "same")}
     filters |= {
         "q": requested_filter().q,

@@ -1,4 +1,9 @@
-"""Lists what is left to read, answer and publish in a round, and decides which page comes next."""
+"""Lists what is left to read, answer and publish in a round, and decides which page comes next.
+
+Drafters moderate the held opinions, sort opinions into topics, answer each topic, and record the effect of each
+accepted topic on the plan. `round_page.owner` is set if the user belongs to an office that only answers the topics
+assigned to it.
+"""
 
 from __future__ import annotations
 
@@ -76,6 +81,7 @@ def steps_left(read: Reading, round_page: RoundPage, counts: OpinionCounts | Non
             steps.append(
                 RemainingStep(summary, _("Answer the next topic"), url, "answer", first_topic.owner != round_page.owner)
             )
+        # `taken` counts the accepted opinions.
         if counts and counts.taken and (group_ids := groups_without_effect(session, round_)):
             count = len(group_ids)
             summary = ngettext(

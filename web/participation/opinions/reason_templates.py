@@ -1,4 +1,4 @@
-"""The page on which a unit manages its own templates for reasons."""
+"""The page on which a unit manages the opening phrases for the reasons in its answers to opinions."""
 
 from __future__ import annotations
 

@@ -76,6 +76,7 @@ def put(cycle: str, unit: str, number: int) -> Response:
         return_url = round_page.url("register", page=request.args.get("page"), **_url_arguments(criteria))
 
     def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
+        """Return the number moved, the topic, whether it has an answer, and how many had another answer."""
         round_ = round_page.within(uow)
         lock_round_for_editing(uow, round_)
         conditions = _selection_conditions(uow, round_, criteria)
@@ -98,6 +99,7 @@ def put(cycle: str, unit: str, number: int) -> Response:
                 "%(count)s of these had an answer already. Check that they are in the right topic now.",
                 count=f"{already_answered:,}",
             ),
+            # the warning style
             "due",
         )
     flash_moved_opinions(moved, topic, is_answered=is_answered)

@@ -1,4 +1,8 @@
-"""The page on which moderators read opinions and release a whole page of texts to the public at once."""
+"""The page on which moderators read opinions and release a whole page of texts to the public at once.
+
+For each opinion, the form sends the decision (`do-<id>`), the public text (`text-<id>`), the version of the opinion
+that was read (`seen-<id>`) and a hash of the text that was proposed (`was-<id>`).
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Generates a round's table of answers as a file.
 
-A single thread renders the files. They are cached by content, so concurrent requests share the work.
+A single thread renders the files. They are cached by content, so concurrent requests share the work. `Forms` is the
+renderer's description of a document, and its `Imprint` holds the title, edition and date.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Adds a round's progress and links to its register to the pages of its tasks and its plan."""
+"""Adds a consultation round's progress and warnings to the pages of its tasks and its plan.
+
+An effect is a change to the plan that a published answer promised, and it is lost if a later edition does not contain
+it. A book is a plan that was uploaded as a file. `round_page.owner` is set for an office that only answers the topics
+assigned to it. Steps such as `MINUTES` are pairs of a process ID and an element ID.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +60,7 @@ class LostTopics(NamedTuple):
     opened: RoundPage
     edition: int
     topics: int
+    # the IDs of the topics whose loss has no reason yet
     unexplained: Sequence[int]
     rows: Sequence[AnswerRow]  # the first few
 
@@ -64,6 +70,7 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(register_slots, order=1, details=[])
     panels.contribute(books_slots, order=1, details=[])
     panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1, details=[])
+    # `least_window` is the minimum length of the public comment period, in days.
     panels.add_live_variables(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
 
 
@@ -142,11 +149,13 @@ def lost_effects(task: Task, submission: EditionCheck | None) -> tuple[list[Lost
     """Return the lost effects in an open task's editions and, for approvers, the rounds that cannot be checked."""
     lost_topics = []
     unchecked = []
+    # A task submits an edition if its form has a field for one.
     submits = submission and submission.field
     with current_or_new_reading() as read:
         for round_, edition in _rounds_to_check(read, task, submission):
             statuses = statuses_in(read.session, round_, edition=edition)
             losses = [LostEffect(effect, status) for effect, status in statuses if status.loss]
+            # `OTHER_BOOK` means that the editions cannot be compared.
             is_unchecked = not submits and any(status.state is EffectState.OTHER_BOOK for _effect, status in statuses)
             round_page = _find_readable_round(read, round_.key) if losses or is_unchecked else None
             if round_page is None or round_page.owner:

@@ -1,4 +1,8 @@
-"""The list of a user's rounds, and the overview of a round with its remaining work and due date."""
+"""The list of a user's consultation rounds, and the overview ("desk") of one round.
+
+An `owner` is the position at another office to which groups of opinions are assigned. Such an office sees only its own
+groups.
+"""
 
 from __future__ import annotations
 

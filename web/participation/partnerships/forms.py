@@ -1,4 +1,8 @@
-"""The forms for an agreement's terms, its signature and a delivery."""
+"""The forms for the terms of an agreement with partners, its signature and a delivery.
+
+A commitment (a `Pledge` while it is being entered) is a partner's promise of money or help. Amounts are in satang.
+Input names have the prefix `v:`, as in task forms.
+"""
 
 from __future__ import annotations
 
@@ -216,12 +220,13 @@ class DeliveryForm(Form):
     day = Day(_l("Date of delivery"), within=ISSUED_DATE_LIMITS)
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
-    seen = Hidden(str)  # the commitment's mark, so that a form that is sent twice records one delivery
+    seen = Hidden(str)  # the commitment's hash, so that a form that is sent twice records one delivery
 
     def __init__(self, read: Reading, commitment: Commitment) -> None:
         owed = None if commitment.in_kind else commitment.amount - commitment.delivered
         super().__init__({"day": day_of(read.now), "amount": owed, "seen": commitment.mark})
-        self.change("amount", asks=False)  # The command refuses more than was promised.
+        # Ask no confirmation, because the command refuses more than was promised.
+        self.change("amount", asks=False)
         if not commitment.in_kind:
             self.omit("extent")
         elif commitment.amount:

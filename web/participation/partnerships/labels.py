@@ -1,4 +1,7 @@
-"""The labels of partnerships. A status has a label and a tone."""
+"""The labels of agreements with partners, and of their commitments, offers and history.
+
+A status has a label and a badge style: "done" for success, "due" for a warning and "late" for an error.
+"""
 
 from __future__ import annotations
 

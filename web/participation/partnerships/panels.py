@@ -27,6 +27,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel for a task of an offer, a commitment or an agreement, if the user may read it."""
     session = read.session
     if offer := offers.OFFER.of_task(session, task):
         return _offer_slots(read, task, offer)

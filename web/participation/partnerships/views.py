@@ -1,4 +1,8 @@
-"""The list of a unit's partnerships, their pages and forms, and the offers of support."""
+"""The list of a unit's agreements with partners, their pages and forms, and the offers of support.
+
+A commitment is a partner's promise of money or help. Offers come from the public site, and a held offer may be spam. A
+waiting block shows the step at which a record's process waits. `SETTLE` is the wait for all deliveries.
+"""
 
 from __future__ import annotations
 

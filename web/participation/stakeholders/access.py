@@ -1,4 +1,4 @@
-"""The access table of the stakeholder register.
+"""The access table of the stakeholder register, which lists the response that each role gets.
 
 The staff of a unit and of the units above it can read its participation records. Its planners and committee secretary
 can edit them.

@@ -1,4 +1,8 @@
-"""The pages that add, edit, merge and remove an organisation, and that set the quotas."""
+"""The pages that add, edit, merge and remove an organisation in the stakeholder register.
+
+They also set the quotas, which are the minimum numbers of invitees from each group. `writable_frame` checks the user's
+permission and returns the unit's page header.
+"""
 
 from __future__ import annotations
 

@@ -84,6 +84,7 @@ class StakeholderImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        # The existing office that the user chose for each row with a similar name.
         same_as = {index: code for index in range(self.most_rows) if (code := request.form.get(f"same-{index}"))}
         imports.apply_list(
             uow,
@@ -122,6 +123,7 @@ class StakeholderImporter(TableImporter):
 
 
 def _is_loss(finding: ReaderFinding) -> bool:
+    """Return whether a finding means that a value or a row of the file was not imported."""
     return finding.code in (Code.UNREADABLE, Code.ROW_UNUSED)
 
 

@@ -1,4 +1,8 @@
-"""Shows who is missing from a consultation, and fills the draft of its planning task from the register."""
+"""Shows who is missing from a consultation's invitees, and lets the planner add them from the register.
+
+The chosen invitees are written to the saved draft of the task that plans the meeting. `MEETING` is that step's process
+ID and element ID, and `INVITING` is the step that signs the invitation.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,7 @@ from workflows.plans.editions.required_files import INVITING, MEETING
 from workflows.plans.models import Consultation, Document
 from workflows.processes.claiming import can_work_on, claim_for_work
 
+# A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"
 
 
@@ -51,7 +56,7 @@ def invitees(unit: str, consultation_id: int) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         consultation, task = _find_consultation_and_task(read, unit, consultation_id)
-        names = InviteeMatcher(read.session, unit, read.now)
+        matcher = InviteeMatcher(read.session, unit, read.now)
         previous = previous_consultation(read.session, consultation)
         issued = {invitation.name: invitation.sector for invitation in invitations_of(read.session, consultation)}
         invited = _invitees_of_task(read, task) if task else issued
@@ -60,11 +65,11 @@ def invitees(unit: str, consultation_id: int) -> str:
         return render_template(
             "stakeholders/invitees.html",
             frame=frame,
-            names=names,
+            names=matcher,
             task=planning,
-            coverage=coverage_of(read.session, names, invited, previous),
-            chosen=set(map(names.identity, invited)),
-            others=[name for name in invited if not names.find(name)],
+            coverage=coverage_of(read.session, matcher, invited, previous),
+            chosen=set(map(matcher.identity, invited)),
+            others=[name for name in invited if not matcher.find(name)],
             draft_version=draft.version if draft else 0,
         )
 
@@ -79,20 +84,20 @@ def choose(unit: str, consultation_id: int) -> Response:
         if task is None or task.element_id == INVITING:
             raise InviteesFixed
         task = claim_for_work(uow, task.id)
-        names = InviteeMatcher(uow.session, unit, uow.now)
+        matcher = InviteeMatcher(uow.session, unit, uow.now)
         ticked = set(request.form.getlist("office"))
-        added = request.form.get("all")
-        cleared = request.form.get("none")
+        select_all_sector = request.form.get("all")
+        cleared_sector = request.form.get("none")
         chosen = (
             entry
-            for entry in names.entries
-            if entry.sector == added or (entry.code in ticked and entry.sector != cleared)
+            for entry in matcher.entries
+            if entry.sector == select_all_sector or (entry.code in ticked and entry.sector != cleared_sector)
         )
-        others = {name: sector for name, sector in _invitees_of_task(uow, task).items() if not names.find(name)}
+        others = {name: sector for name, sector in _invitees_of_task(uow, task).items() if not matcher.find(name)}
         invited = {entry.name: entry.sector for entry in chosen} | others
         _save_invitees_in_draft(uow, task, invited)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
-    if sector := added or cleared:
+    if sector := select_all_sector or cleared_sector:
         return redirect(url_for(".invitees", unit=unit, consultation_id=consultation_id, _anchor=sector[:20]), 303)
     return redirect(url_for("tasks.show", task_id=task.id), 303)
 
@@ -106,6 +111,7 @@ def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]
     bound_form = form.open(
         panels.variables(uow, task), draft.typed if draft else None, proposed=panels.proposed(uow, task)
     )
+    # Keep the other inputs as the form currently shows them.
     inputs = form.keep_declared(next(bound_form.walk()).shown)
     draft_values = {name: values for name, values in inputs.items() if not name.startswith(_INVITATIONS_PREFIX)}
     for number, (name, sector) in enumerate(invited.items()):
@@ -179,14 +185,15 @@ def _suggested_invitees(read: Reading, task: Task) -> dict[str, object]:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel that shows who is missing, for the tasks that plan and sign the invitation."""
     consultation_and_unit = _consultation(read, task) if task.element_id in (MEETING[1], INVITING) else None
     if consultation_and_unit is None or not current_access(ParticipationAccess).may_read(consultation_and_unit[1]):
         return None
     consultation, unit = consultation_and_unit
-    names = InviteeMatcher(read.session, unit, read.now)
+    matcher = InviteeMatcher(read.session, unit, read.now)
     previous = previous_consultation(read.session, consultation)
     context = {
-        "coverage": coverage_of(read.session, names, _invitees_of_task(read, task), previous),
+        "coverage": coverage_of(read.session, matcher, _invitees_of_task(read, task), previous),
         "url": url_for("stakeholders.invitees", unit=unit, consultation_id=consultation.id),
         "plans": _may_plan_meeting(read, task),
     }

@@ -1,4 +1,4 @@
-"""The frame and the tabs that all participation pages of a province or cluster share."""
+"""The frame (heading and tabs) that all participation pages of a province or cluster share."""
 
 from __future__ import annotations
 

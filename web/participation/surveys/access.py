@@ -1,4 +1,8 @@
-"""Readers of a unit's participation pages see survey results. Its planners and committee secretary run the surveys."""
+"""The survey routes' rows in the access table, which lists the response that each role gets.
+
+Readers of a unit's participation pages see the results. Its planners and committee secretary run the surveys. `UNKNOWN`
+as a response is 404, and `CHECKED` means that access is allowed but the input is invalid.
+"""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ def questions(survey_id: int) -> ResponseReturnValue:
 @blueprint.post(f"{SURVEY}/questions")
 @signed_in
 def save_settings(survey_id: int) -> ResponseReturnValue:
-    """Save the title, the introduction and the smallest group."""
+    """Save the title, the introduction and the minimum size of a group whose results are shown."""
     with reading() as read:
         form = SettingsForm(open_survey(read, survey_id, write=True)[0])
     if form.submit(

@@ -78,8 +78,10 @@ class QuestionForm(SurveyForm):
     )
     has_other = Checkbox(_l("Offer “Other” with a text box"))
     position = WholeNumber(_l("Question number"), required=False, one_of=True)
+    # confirms that the reworded options keep their meaning
     same_meaning = Parameter(str)
     remove = Button()
+    # saves a question that a colleague has removed as a new one
     add_again = Button()
     revision = LegacyRevision()
 
@@ -120,6 +122,7 @@ class QuestionForm(SurveyForm):
 class PeriodForm(SurveyForm):
     """The last day of a survey. A survey that is not open gets a suggestion."""
 
+    # the same prefix for input names as in task forms
     name_prefix = "v:"
     merges = False  # Saving opens the survey, so a colleague's closing day must not be merged in silently.
 

@@ -65,6 +65,7 @@ class ReplyImporter(Importer):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
+        # Suggest the file's name as the title, without its extension and the suffix that Google Forms adds.
         title = re.sub(r" ?\((?:การตอบกลับ|Responses)\).*|(?:\.csv)?\.\w+$", "", stored.name)
         draft = {"title": title} | draft_of(stored)
         preview = ReplyImportPreview(read.session, stored)
@@ -84,6 +85,7 @@ class ReplyImporter(Importer):
             for index, saved in enumerate(draft_of(stored)["uses"])
         ]
         save_choices(stored, uses, title=form.get("title", ""), invited="invited" in form)
+        # The "check" button only updates the preview.
         if "check" not in form:
             apply_replies(uow, stored, revision=form.get("survey_revision", type=int), with_known="with_known" in form)
 

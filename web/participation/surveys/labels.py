@@ -22,6 +22,7 @@ KINDS: Final = {
     QuestionKind.RATING: _l("Rating"),
     QuestionKind.TEXT: _l("Written answer"),
 }
+# Keyed by whether the replies came through personal invitations.
 AUDIENCES: Final = {False: _l("Open replies"), True: _l("Invited replies")}
 
 

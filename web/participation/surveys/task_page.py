@@ -52,6 +52,7 @@ def _readable_unit(task: Task) -> str:
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel that links to the surveys and warns if their results can still change."""
     if not (unit := _readable_unit(task)):
         return None
     surveys = _surveys(read, task)
@@ -108,5 +109,6 @@ def _attach_report(task: Task) -> None:
         log.warning("survey_report_not_attached", task_id=task.id, code=error.code)
         flash(
             _("The survey report could not be attached. Download the survey's results and attach them to the plan."),
+            # the warning style
             "due",
         )

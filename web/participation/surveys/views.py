@@ -1,4 +1,8 @@
-"""The list of surveys, a survey's status and results, and the commands on those pages."""
+"""The list of surveys, a survey's status and results, and the commands on those pages.
+
+Replies from the public and from invited stakeholders are shown separately. Held replies are suspected spam. Planners
+can copy a result into the plan as a "need", which is an entry in its list of people's problems.
+"""
 
 from __future__ import annotations
 

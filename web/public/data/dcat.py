@@ -1,4 +1,8 @@
-"""The catalogue of released measures as DCAT in RDF/XML, paged with Hydra as CKAN's harvester expects."""
+"""The catalogue of published statistics as DCAT in RDF/XML.
+
+It is paged with Hydra, as the harvester of the CKAN open data portal expects. A release is the published copy of one
+statistical measure.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The CSV and JSON files of a release. Their URLs contain only the measure's id, so they survive renaming."""
+"""The CSV and JSON files of a release, which is the published copy of one statistical measure.
+
+Their URLs contain only the measure's ID, so they survive renaming. A series holds the values for one area and
+combination of dimensions. `invented` marks demonstration data.
+"""
 
 from __future__ import annotations
 

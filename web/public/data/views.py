@@ -1,4 +1,8 @@
-"""The public list of released measures, and the page of each."""
+"""The public list of published statistics, and the page of each.
+
+A measure is something that is counted, and a release is its published copy. A series holds its values over time for one
+area and group.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The CSV and JSON files of a released year. Their URLs stay the same from one release to the next."""
+"""The public CSV and JSON files on the progress and spending of a fiscal year's projects.
+
+They are built from a released year, which is a snapshot that the unit has published. Their URLs stay the same from one
+release to the next.
+"""
 
 from __future__ import annotations
 
@@ -110,6 +114,7 @@ def _district_rows(release: ReleasedYear) -> Iterator[_Row]:
 def _activity_rows(release: ReleasedYear) -> Iterator[_Row]:
     for project in release.snapshot.projects:
         yield from (_project_fields(project) | activity_row for activity_row in _project_activities(project))
+    # Add the money that belongs to none of the listed projects, so that the rows add up to the total.
     if holds_money(release.snapshot.outside):
         yield _district_fields(OUTSIDE, release.snapshot.outside)
 

@@ -1,4 +1,7 @@
-"""The public pages of a released year and of its projects."""
+"""The public pages on the delivery (progress and spending) of a fiscal year's projects.
+
+They show a released year, which is a snapshot of the year's figures that the unit has published.
+"""
 
 from __future__ import annotations
 

@@ -46,6 +46,7 @@ def answer_invitation(code: str) -> Response:
     submitted = request.form
     text = form.text() if "comment" in submitted else ""
     values = replies.ReplyValues(submitted.get("reply", ""), submitted.get("representative", ""))
+    # The reply that the page showed, so that a newer stored reply is not overwritten.
     shown = None
     if "shown_reply" in submitted:
         shown = replies.ReplyValues(submitted["shown_reply"], submitted.get("shown_representative", ""))
@@ -85,6 +86,7 @@ def _render_invitation(
         round_ = round_of(read.session, invitee.invitation.consultation_id)
         page = render_template(
             "public/invitation.html",
+            # the consultation round
             heard=as_public(read.session, round_, now=read.now),
             one=invitee,
             code=code,

@@ -30,7 +30,7 @@ class Support(NamedTuple):
 
 
 def support_of(session: Session, unit: str, uid: str | None = None) -> Support:
-    """Return the public support of a project, or else of the whole unit."""
+    """Return what partners have publicly promised to a project, or else to the whole unit."""
     condition = in_signed_agreement(unit, None if uid is None else [uid], public=True)
     totals = totals_of(session, condition)
     page = offset_page("partners", sum(total.commitments for total in totals), size=_PAGE_SIZE)

@@ -1,4 +1,8 @@
-"""Shows partners' support, and lets an organisation offer its own without an account or JavaScript."""
+"""Shows partners' support, and lets an organisation offer its own without an account or JavaScript.
+
+`about` is the UID of the project. The form carries a signed ticket instead of a session, and an offer without one is
+held as possible spam.
+"""
 
 from __future__ import annotations
 

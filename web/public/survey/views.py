@@ -1,5 +1,8 @@
 """Shows a survey's form and receives its replies, without a script or a cookie.
 
+Anybody can send an open reply, and an invitee replies through a personal link. The form carries a signed ticket instead
+of a session, and an open reply without one is held as possible spam.
+
 Options are sent as text, so an edit of the survey cannot change what somebody chose. Each question is sent with its
 version, so an answer never counts for a question that its sender did not see.
 """
@@ -99,6 +102,7 @@ def send_invited_survey(code: str) -> Response:
 
 def _published_survey(read: Reading, survey_id: int) -> Survey:
     survey = get_survey(read.session, survey_id)
+    # A survey has no closing time until it is first opened.
     return survey if survey.closes_at else abort(404)
 
 

@@ -1,4 +1,7 @@
-"""Imports a province's list of stakeholders in one transaction."""
+"""Imports a province's list of stakeholder organisations in one transaction.
+
+A `StoredImport` holds the parsed upload between its preview and its confirmation. Its `scope` is the province's code.
+"""
 
 from __future__ import annotations
 

@@ -16,6 +16,7 @@ class Profile(Base):
 
     unit: Mapped[Txt] = mapped_column(ForeignKey("org_unit.code"), primary_key=True)
     added_for: Mapped[Txt] = mapped_column(default="")  # the province or cluster whose register created the office
+    # the group that it represents, such as "farmers"
     kind: Mapped[Txt] = mapped_column(default="")
     district: Mapped[Txt] = mapped_column(default="")  # TH-52-5201
     contact: Mapped[Txt] = mapped_column(default="")

@@ -40,6 +40,7 @@ def posts_at(session: Session, unit: str, at: dt.datetime) -> list[Post]:
     office_by_position = {group(role, office.code): office.code for office in offices for role in _OFFICE_ROLES}
     names: defaultdict[str, list[str]] = defaultdict(list)
     for holder in holders_of_any(session, [*positions, *office_by_position], at):
+        # A holder with an `order` is only acting in the position.
         if holder.order is None:
             names[office_by_position.get(holder.position, holder.position)].append(holder.name)
     posts = []

@@ -45,5 +45,5 @@ class ParticipationAccess(Access):
 
 
 def access_of(uow: Context, actor: Actor | None = None) -> ParticipationAccess:
-    """Return the actor's permissions in their current capacity."""
+    """Return the actor's permissions in the position in which they currently work."""
     return ParticipationAccess.of(uow.session, actor or uow.actor, uow.now)

@@ -29,11 +29,13 @@ class Stakeholder:
     province: str
     name: str
     sector: str
+    # the group that it represents, such as "farmers"
     kind: str
     district: str
     contact: str
     phone: str
     email: str
+    # the province or cluster whose register created the office, if any
     added_for: str
 
     def is_editable_by(self, unit: str) -> bool:

@@ -1,4 +1,7 @@
-"""Stores the minimum numbers of invitees. They are provisional, because section 53/1 states no numbers."""
+"""Stores the minimum numbers of consultation invitees for each sector and kind of organisation.
+
+The defaults are provisional, because section 53/1 of the State Administration Act states no numbers.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds organisations by name and writes their entries. The callers check permissions."""
+"""Finds the organisations in a province's stakeholder register by name, and writes their entries.
+
+An entry is an office (`Unit`) with an optional `Profile` of further details. Names are compared by a normalised key.
+The callers check permissions.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +64,7 @@ class StakeholderRegister:
         self.offices: dict[str, Unit] = {}
         self._profiles: dict[str, Profile | None] = {}
         self._by_key: dict[str, list[Unit]] = defaultdict(list)
+        # Offices that were closed by undoing an import, by name. `add` reuses them.
         self._undone: dict[str, Unit] = {}
         query = select(Unit, Profile, is_undone_office()).outerjoin(Profile).where(Unit.parent == province)
         for office, profile, is_undone in session.execute(query.order_by(Unit.closed_at.is_not(None), Unit.code)):

@@ -1,4 +1,8 @@
-"""Undoes the import of a stakeholder list."""
+"""Undoes the import of a stakeholder list, unless its entries have been edited or used since.
+
+The undo record lists each written entry with its earlier values in `before`, which is empty for an added office.
+`stored.scope` is the province's code.
+"""
 
 from __future__ import annotations
 

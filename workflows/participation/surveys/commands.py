@@ -42,6 +42,7 @@ from workflows.participation.surveys.questions import (
 )
 
 MAX_TITLE: Final = 200
+# Results are hidden for groups with fewer replies than the survey's `smallest_group`, to keep people anonymous.
 SMALLEST_GROUP: Final = 5
 GROUP_SIZES: Final = range(3, 101)
 
@@ -116,6 +117,7 @@ def save_question(
     questions = [question for question in survey.questions if question.key != new_question.key]
     if new_question.key:
         old_question = get_question(survey, new_question.key)
+        # Replies store options by number, so an option that moves would change their meaning.
         moved = any(
             after != before and after in old_question.options
             for before, after in zip(old_question.options, new_question.options, strict=False)
@@ -161,7 +163,7 @@ def set_closing_time(session: Session, survey: Survey, closes_at: dt.datetime) -
 
 
 def has_replies(uow: UnitOfWork, survey: Survey) -> bool:
-    """Return whether a survey has any reply, including held ones."""
+    """Return whether a survey has any reply, including those held as suspected spam."""
     return uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id).limit(1)) is not None
 
 
@@ -178,6 +180,7 @@ def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
 
 
 def _is_answered(uow: UnitOfWork, survey: Survey, key: int) -> bool:
+    # `choices` is a space-separated list that contains the key of each answered question.
     answered = (" " + SurveyReply.choices + " ").contains(f" {key} ")
     return (
         uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id).where(answered).limit(1)) is not None

@@ -26,7 +26,9 @@ class Survey(Base):
     unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code), index=True)
     title: Mapped[Txt]
     introduction: Mapped[Txt]
+    # the questions as JSON
     questionnaire: Mapped[Txt]
+    # results are hidden for groups with fewer replies than this
     smallest_group: Mapped[int]
     revision: Mapped[int]
     closes_at: Mapped[Moment | None]  # None until it is first opened

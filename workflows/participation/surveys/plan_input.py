@@ -1,4 +1,9 @@
-"""Copies a survey's results into the plan, either as a need or as the answers to the survey task."""
+"""Copies a survey's results into the plan, either as a need or as the answers to the survey task.
+
+A need is an entry in the plan's list of people's problems and wishes. Open replies come from the public, and invited
+replies from stakeholders. A result is visible only if enough people answered to keep them anonymous. `key` identifies a
+question.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds surveys, and counts and lists their replies."""
+"""Finds surveys, and counts and lists their replies.
+
+Open replies come from the public, and invited replies from stakeholders. A reply in a suspected flood of spam has that
+flood's label in `held`, and is not counted.
+"""
 
 from __future__ import annotations
 

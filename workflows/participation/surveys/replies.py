@@ -1,4 +1,7 @@
-"""Stores replies, and holds those that look like a flood."""
+"""Stores survey replies, and holds those that look like a flood of spam for staff to review.
+
+A held reply has its flood's label in `held`, and is not counted in the results.
+"""
 
 from __future__ import annotations
 
@@ -74,7 +77,10 @@ def send_reply(
     has_ticket: bool,
     grace: dt.timedelta,
 ) -> None:
-    """Store an open reply to a locked survey, unless it is already stored.
+    """Store a reply from the public to a locked survey, unless it is already stored.
+
+    `has_ticket` says whether the request had a valid form token. `grace` is how long after closing a reply is still
+    accepted.
 
     Identical replies are not treated as a flood, because many people choose the same options.
     """

@@ -1,4 +1,6 @@
-"""Calculates the results of either the open or the invited replies. The two are never added together.
+"""Calculates a survey's results, for either the public's or the invited stakeholders' replies.
+
+The two are never added together.
 
 A district or a sector is shown only if that does not reveal the answers of a small group.
 """
@@ -74,6 +76,7 @@ class SurveyResults:
         self.questions = survey.questions
         self._smallest = survey.smallest_group
         self.replies: int = sum(row[2] for row in rows)
+        # Each cell counts tokens: "3" for an answer to question 3, and "3.1" for its first option.
         self._cells = {(district, sector): Counter(choices.split()) for district, sector, _size, choices in rows}
 
     def total(self, question: SurveyQuestion) -> Tally | None:

@@ -1,4 +1,7 @@
-"""The topics that a round can start from. Each becomes a real topic only when an opinion is sorted into it."""
+"""Suggests the first topics into which a consultation round's opinions can be sorted.
+
+A suggestion becomes a real topic only when an opinion is sorted into it.
+"""
 
 from __future__ import annotations
 

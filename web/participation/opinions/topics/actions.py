@@ -1,4 +1,8 @@
-"""The actions on a topic other than answering: rename, redact, merge, remove, assign and record a reply."""
+"""The actions on a topic other than answering: rename, redact, merge, remove, assign and reply.
+
+A topic is a group of opinions that share one answer. Forms send its `revision`, so that a colleague's concurrent change
+is detected.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +64,7 @@ def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove the opinions with a particular text from a topic."""
     round_page = _load_editable_round(cycle, unit, number)
+    # The field "same" holds the hash of the text.
     conditions = (Opinion.group_id == group_id, Opinion.digest == submitted_text("same"))
     flash_moved_opinions(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
     return return_with_unsaved_answer(round_page, group_id)

@@ -1,4 +1,8 @@
-"""The pages for answering a topic, and for answering a single opinion that has no topic."""
+"""The pages for answering a topic, and for answering a single opinion that has no topic.
+
+A topic is a group of opinions that share one answer, which is a disposition (such as accepted) and a reason.
+`round_page.owner` is set if the user belongs to a partner office, which sees only the topics assigned to it.
+"""
 
 from __future__ import annotations
 
@@ -223,6 +227,7 @@ def _save(
     round_page: RoundPage, form: AnswerForm, save_answer: Callable[[UnitOfWork, groups.GroupAnswer], int]
 ) -> int | None:
     """Save an answer and return None, or return the HTTP status with which to show the form again."""
+    # The user only inserted a template for the reason, so show the form again.
     if form.template is not None:
         return 200
     if not form.validate():
@@ -245,6 +250,7 @@ def _save(
             ):
                 flash(
                     _("The public will not see the name or number in that answer, even if it is an office's."),
+                    # the warning style
                     "due",
                 )
     return None

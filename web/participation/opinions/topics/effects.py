@@ -1,4 +1,8 @@
-"""The pages that list the accepted topics and record the effect of each on the plan."""
+"""The pages that list the accepted topics of a consultation and record their effects.
+
+A topic is a group of opinions, and an effect is the change that it caused in the plan. After the answers are published,
+an effect that a later edition lacks is lost, and the drafters must give a reason.
+"""
 
 from __future__ import annotations
 
@@ -62,14 +66,15 @@ def effects(cycle: str, unit: str, number: int) -> str:
         ids.sort(key=lambda group_id: group_id not in incomplete_ids)
         page = offset_page("page", len(ids))
         rows = answer_rows(session, round_, OpinionGroup.id.in_(page.slice(ids)), edition=edition)
-        unsent = (
+        # The topics whose effect is not in the last submitted edition.
+        unsubmitted_ids = (
             set(groups_without_effect(session, round_, last_submitted_number(session, round_.document)))
             if round_page.may_work
             else ()
         )
         rows.sort(key=lambda row: row.id not in incomplete_ids)
         return round_page.render(
-            "effects.html", rows=rows, part=page, lacking=incomplete_ids, unsent=unsent, edition=edition
+            "effects.html", rows=rows, part=page, lacking=incomplete_ids, unsent=unsubmitted_ids, edition=edition
         )
 
 

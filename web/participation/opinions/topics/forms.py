@@ -1,4 +1,7 @@
-"""The forms for answering and assigning a topic, and helpers that read submitted fields."""
+"""The forms for answering and assigning a topic, and helpers that read submitted fields.
+
+A topic is a group of opinions that share one answer.
+"""
 
 from __future__ import annotations
 
@@ -55,9 +58,13 @@ class AnswerForm(Form):
         limit=MAX_OPINION_LENGTH,
         hint=_l("The topic's name and this reason become public. Write plainly, without names or numbers of persons."),
     )
+    # an opening phrase to insert into the reason
     template = Parameter(clean_text)
+    # the topic's name when the page was loaded
     shown_name = Parameter(clean_text, name="was")
+    # the hash of that name
     name_version = Parameter(str, name="seen_name")
+    # saves without going on to the next topic
     stay = Button()
 
     def __init__(self, initial: Mapping[str, str], *, is_new_topic: bool = False) -> None:
@@ -131,6 +138,7 @@ def flash_moved_opinions(moved: int, topic: str | None, *, is_answered: bool = F
 class AssignmentForm(EditForm[OpinionGroup]):
     """Asks which office answers a topic, and until when."""
 
+    # the same prefix for input names as in task forms
     name_prefix = "v:"
 
     position = Choice[str](_l("Responding office"), stored=False)

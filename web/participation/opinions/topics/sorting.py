@@ -1,4 +1,9 @@
-"""The pages for sorting opinions into suggested topics, one text at a time or by clusters of duplicates."""
+"""The pages for sorting opinions into suggested topics, by text or by clusters of near-duplicates.
+
+Opinions with the same text share a `digest`, and those of a cluster share a label in `alike`. URLs and forms call a
+cluster "copies" or a "set". Forms send the ID of the `newest` opinion shown, so that later opinions are not sorted
+unseen.
+"""
 
 from __future__ import annotations
 
@@ -151,8 +156,8 @@ def _topic_suggestions(
     read: Reading, round_page: RoundPage, texts: Sequence[tuple[str, int | None]]
 ) -> dict[str, object]:
     """Return the template values that suggest topics for texts. The topic of a near-duplicate comes first."""
-    means = build_topic_model(read.session, round_page.round)
-    ranked = [list(dict.fromkeys([known_group_id, *means.likeliest(text)])) for text, known_group_id in texts]
+    topic_model = build_topic_model(read.session, round_page.round)
+    ranked = [list(dict.fromkeys([known_group_id, *topic_model.likeliest(text)])) for text, known_group_id in texts]
     query = select(OpinionGroup).where(
         OpinionGroup.id.in_({group_id for ranking in ranked for group_id in ranking if group_id})
     )
@@ -297,6 +302,7 @@ def _join_cluster(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[st
     digests = _submitted_digests(_TEXTS_IN_EXPANDED_CLUSTER)
     was_shown = (Opinion.alike == label) & (Opinion.id <= submitted_number("set-newest"))
     selection = was_shown & Opinion.digest.in_(digests)
+    # The checkbox "rest" selects the texts that the page did not list. Its value holds the listed digests.
     if submitted_text("rest"):
         selection |= was_shown & Opinion.digest.not_in(submitted_text("rest").split()[:_TEXTS_IN_EXPANDED_CLUSTER])
     elif not digests:

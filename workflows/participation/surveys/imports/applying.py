@@ -1,4 +1,9 @@
-"""Previews and applies a stored file of replies."""
+"""Previews and applies an uploaded file of survey replies.
+
+A column's "use" says which question, or the district or sector, it is imported as. A row's key is a hash of its
+timestamp, a colon and a hash of its content, which is how imported and edited rows are recognised. Replies of `invited`
+stakeholders are counted separately from those of the public.
+"""
 
 from __future__ import annotations
 

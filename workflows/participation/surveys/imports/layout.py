@@ -61,7 +61,7 @@ def columns_of(sheet: Sheet) -> list[ReplyColumn]:
     names = _column_headings(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
     merged = filled_down(sheet)
-    repeats = cache(lambda cell: is_ditto(cell, words=False))
+    is_ditto_mark = cache(lambda cell: is_ditto(cell, words=False))
     replies: list[list[str]] = []
     districts = []
     district = ""
@@ -73,7 +73,7 @@ def columns_of(sheet: Sheet) -> list[ReplyColumn]:
                 if row[index] and isinstance(value, str) and (lines := value.splitlines())[1:]:
                     row[index] = "\n".join(filter(None, map(text, lines)))
             for index, above in enumerate(replies[-1] if replies else ()):
-                if repeats(row[index]) or (source.number, index) in merged:
+                if is_ditto_mark(row[index]) or (source.number, index) in merged:
                     row[index] = above
             replies.append(row)
             districts.append(district)

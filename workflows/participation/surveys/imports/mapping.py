@@ -48,8 +48,10 @@ _SCALES: Final = (
 )
 _NOT_RATED: Final = frozenset({"ไม่ทราบ", "ไม่มีความเห็น", "ไม่ตอบ", "ไม่เคยใช้บริการ", "n/a"})
 _MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
+# The number beside a level's name, as in "4 = good" or "good (4)".
 _SCORE: Final = re.compile(r"^\d ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\(\d\)$")
 _SEPARATOR: Final = re.compile(r"([;,]?\n|;|,(?!\d{3}))")
+# Option numbers as typed from a paper form, such as "1, 3 5".
 _CODES: Final = re.compile(r"\d[\d\s,;.]*+$|(?:\d\d?[\s,;]+){2,}")
 _OTHER: Final = re.compile(r"^(?:อื่น ?ๆ|others?(?=:|$))(?: ?\(?(?:โปรด)?ระบุ\)?)?[: ]*", re.IGNORECASE)
 _FREE_TEXT: Final = re.compile(r"เสนอแนะ|เพิ่มเติม|อธิบาย|comment|suggest", re.IGNORECASE)
@@ -62,6 +64,7 @@ DISTRICT: Final = "district"
 SECTOR: Final = "sector"
 SECTOR_ORDER: Final = tuple(sector.value for sector in reversed(Sector))
 """The order of the sectors on the forms, which gives them their numbers on paper."""
+# A group column holds the respondent's district or sector, by which results are broken down.
 _HEADINGS: Final = {DISTRICT: "อำเภอ|district", SECTOR: "ภาคส่วน|sector"}
 _HINTS: Final = {DISTRICT: "พื้นที่|อาศัย|ภูมิลำเนา", SECTOR: "ในฐานะ|สถานะ|ประเภท|กลุ่มผู้|สังกัด"}
 _KINDS: Final = frozenset(kind.value for kind in QuestionKind)
@@ -71,6 +74,7 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     """Return a question's likely kind and options. In a larger file, an answer given once counts as "other"."""
     answers = Counter(filter(None, cells))
     is_small = answers.total() < _SMALL_FILE
+    # Up to one answer in 30 may be off the scale without stopping the column from being a rating.
     stray = {answer for answer, count in answers.items() if count == 1 and answer not in _SCALES[-1]}
     on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
     levels = {_normalise(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED

@@ -1,4 +1,4 @@
-"""Reads a table with one reply in each row. Personal columns are dropped before anything is stored."""
+"""Reads a table with one survey reply in each row. Personal columns are dropped before storing."""
 
 from __future__ import annotations
 
@@ -46,6 +46,7 @@ class ReplyFile:
     """The parts of a file that are stored until it is imported."""
 
     columns: list[ReplyColumn] = field(default_factory=list)
+    # for each row, a hash by which it is recognised in a later import
     keys: list[str] = field(default_factory=list)
     dropped: list[str] = field(default_factory=list)  # the headings of personal columns
     other_sheets: list[str] = field(default_factory=list)
@@ -141,6 +142,7 @@ def _normalise_timestamp(timestamp: str) -> str:
         return timestamp
     hour, minute = (int(time[1]), time[2]) if time else (0, "00")
     if time and time[3]:
+        # "PM" or its Thai form, หลังเที่ยง.
         is_afternoon = time[3][0] in "Ppห"
         hour = hour % 12 + (12 if is_afternoon else 0)
     return f"{day.year} {sorted((day.month, day.day))} {hour}:{minute}"
