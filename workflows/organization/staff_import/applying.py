@@ -50,7 +50,8 @@ _CORRECTABLE_COLUMNS: Final = ("name", "email", "title", "valid_to")
 class StaffImportTotals:
     """Totals for the imported lines.
 
-    `lines` equals `people` plus the number of repeated lines. Each person is a current, future or former holder.
+    `lines` equals `people` plus the number of repeated lines (`again`). Each person is a current, future or former
+    holder. The field names are stored as JSON keys in the outcome of the import.
     """
 
     lines: int
