@@ -44,13 +44,13 @@ def _describe_units(_search: SearchRequest, units: Sequence[Unit]) -> list[Resul
 
 def _find_people(search: SearchRequest) -> list[tuple[Rank, SelectablePerson]]:
     read = search.read
-    among = current_access(DirectoryAccess).people
+    searchable_people = current_access(DirectoryAccess).people
     names = _translated_names(search)
     people = {
         person.person: person
         for text in (*names, search.terms.text)
         for person in find_people(
-            read.session, text, among, read.now, limit=search.limit, candidates=search.limit * 3
+            read.session, text, searchable_people, read.now, limit=search.limit, candidates=search.limit * 3
         ).people
     }
     return [

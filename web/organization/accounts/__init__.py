@@ -1,4 +1,8 @@
-"""Accounts: who may sign in, their sessions, and the capacity in which they act."""
+"""Accounts: who may sign in, their sessions, and the capacity (position) in which they work.
+
+At sign-in, a session stores a permissions stamp, which summarises the user's positions. Every request recomputes the
+stamp, and a session whose stamp no longer matches normally ends.
+"""
 
 from __future__ import annotations
 
@@ -72,12 +76,12 @@ def install_accounts(app: Flask) -> None:
     # A global is evaluated only if a template uses it. Error pages must not query an unavailable database.
     app.jinja_env.globals["current_user"] = current_user
     app.jinja_env.globals["office_accounts"] = lambda: bool(composition().settings.sign_in_providers)
-    parts: Composition = app.extensions[EXTENSION]
-    connect_accounts(parts.engine, StoredAccounts(parts.settings))
-    protect_last_administrator(parts.engine, can_sign_in_query(demo=parts.settings.demo))
-    set_single_administrator(parts.engine, enabled=parts.settings.single_administrator)
-    register_closed_accounts_query(parts.engine, closed_accounts_query())
-    register_access_event_query(parts.engine, access_by_others_query())
+    app_components: Composition = app.extensions[EXTENSION]
+    connect_accounts(app_components.engine, StoredAccounts(app_components.settings))
+    protect_last_administrator(app_components.engine, can_sign_in_query(demo=app_components.settings.demo))
+    set_single_administrator(app_components.engine, enabled=app_components.settings.single_administrator)
+    register_closed_accounts_query(app_components.engine, closed_accounts_query())
+    register_access_event_query(app_components.engine, access_by_others_query())
     app.after_request(_keep_session_after_own_change)
 
 
@@ -141,6 +145,7 @@ def _survives_transfer(read: Reading, web_session: OpenSession, capacities: Sequ
         return False
     recorded_later = positions_recorded_since(session, web_session.person_id, web_session.created_at)
     at_sign_in = directory().capacities_of(session, web_session.person_id, web_session.created_at)
+    # A capacity's id is its position, followed by "#" and a number if it comes from an acting order.
     original_capacities = [capacity for capacity in at_sign_in if capacity.id.partition("#")[0] not in recorded_later]
     return needs_second_factor(original_capacities, settings) or not needs_second_factor(capacities, settings)
 

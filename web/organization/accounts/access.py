@@ -1,4 +1,7 @@
-"""The access table's entries for the account pages: which response each kind of user gets at each route."""
+"""The access table's entries for the account pages: which response each kind of user gets at each route.
+
+Each route has "lines". A line names a kind of record, the users who may reach it, and the response that others get.
+"""
 
 from __future__ import annotations
 

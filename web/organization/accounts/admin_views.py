@@ -1,7 +1,8 @@
 """The pages on which administrators manage accounts.
 
-Administrators end sessions, reset two-factor authentication and let somebody try to sign in again. They also see when
-and to which address each email with a link was sent, and what became of it.
+Administrators end sessions, reset two-factor authentication and lift lockouts. They give people one-time links for
+setting a password, by email or on a printed "slip", and see what became of each email. A work account is an account at
+a single sign-on provider. Flash messages use the style "done" for success and "due" for a warning.
 """
 
 from __future__ import annotations
@@ -207,19 +208,21 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
         if not account.is_open(uow.now) or not address_of_person(uow.session, account.person_id):
             return None
         purpose = identities.purpose_of_link(account, settings)
-        (admitted,) = issue_links(
+        (issued_link,) = issue_links(
             uow.session, [account], purpose, now=uow.now, settings=settings, made_by=current_user.account_id
         )
-        queue_link_emails(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
+        queue_link_emails(
+            uow.session, [issued_link], purpose, now=uow.now, settings=settings, by=current_user.person_id
+        )
         log_account_action(uow, [account.person_id], AccountActionKind.LINK_SENT, by=uow.actor.id)
-        return admitted
+        return issued_link
 
-    admitted = transact(email_link) if has_mail(settings) else None
-    if admitted is None:
+    issued_link = transact(email_link) if has_mail(settings) else None
+    if issued_link is None:
         flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
         return _redirect_to_account(account_id)
     log_security_event("link_given", account=account_id, by=current_user.account_id, way="mail")
-    flash(_("A link is being emailed to %(address)s.", address=admitted.email), "done")
+    flash(_("A link is being emailed to %(address)s.", address=issued_link.email), "done")
     return _redirect_to_account(account_id)
 
 
@@ -304,6 +307,7 @@ def _unlink_command(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
     return UnlinkIdentity(account_id, int(identity_id) if identity_id.isdecimal() and int(identity_id) <= MAX_ID else 0)
 
 
+# Earlier releases stored a waiting request as its web form. These functions convert such forms to commands.
 converts("users.set_closed")(lambda _uow, form: _close_command(form.arguments["account_id"], form.fields))
 converts("users.take_identity_off")(lambda _uow, form: _unlink_command(form.arguments["account_id"], form.fields))
 converts("users.reset_second_factor")(lambda _uow, form: ResetSecondFactor(form.arguments["account_id"]))

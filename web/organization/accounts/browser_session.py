@@ -100,12 +100,12 @@ def open_browser_session(
     )
 
 
-def store_in_cookie(entrance: NewSession) -> None:
+def store_in_cookie(new_session: NewSession) -> None:
     """Put a committed session into the browser's cookie, and discard the previous user's data."""
     _reset_cookie()
-    if entrance.language is not None:
-        set_session_language(entrance.language)
-    session[_SECOND_STEP if entrance.stage is SignInStage.CODE else _TOKEN] = entrance.token
+    if new_session.language is not None:
+        set_session_language(new_session.language)
+    session[_SECOND_STEP if new_session.stage is SignInStage.CODE else _TOKEN] = new_session.token
 
 
 def store_renewed_token(token: str) -> None:

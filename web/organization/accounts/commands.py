@@ -1,4 +1,8 @@
-"""Commands by which administrators close an account or grant access to it. They need no Flask context."""
+"""Commands by which administrators close an account or grant access to it. They need no Flask context.
+
+`covers` and `actions` name the actions that may need two-person approval, and `differences` is the before-and-after
+table that the approver sees. A sign-in slip is a printed one-time link.
+"""
 
 from __future__ import annotations
 
@@ -184,14 +188,14 @@ class IssueSignInSlip(AccountCommand[Admission]):
         account = self.row(uow.session)
         settings = account_settings(uow.session)
         purpose = identities.purpose_of_link(account, settings)
-        (admitted,) = issue_links(
+        (issued_link,) = issue_links(
             uow.session, [account], purpose, now=uow.now, settings=settings, made_by=own_account(uow)
         )
         if account.has_begun:
             owner_notifications.log_and_notify_owners(uow, [account.person_id], AccountChangeKind.SLIP, by=uow.actor.id)
         else:
             log_account_action(uow, [account.person_id], AccountActionKind.INVITED_BY_SLIP, by=uow.actor.id)
-        return admitted
+        return issued_link
 
 
 def own_account(uow: UnitOfWork) -> int | None:

@@ -1,4 +1,7 @@
-"""Finds, links and unlinks work accounts, which are identified by their provider's issuer and subject."""
+"""Finds, links and unlinks work accounts, which are accounts at a single sign-on provider.
+
+A work account is identified by the provider's issuer URL and the subject, the provider's id for the user.
+"""
 
 from __future__ import annotations
 
@@ -35,14 +38,16 @@ class Visitor:
 
 def account_of(session: Session, visitor: Visitor, settings: Settings, *, now: dt.datetime) -> Account | None:
     """Return the account that a visitor's work account is linked to, even if closed, and record the use."""
-    forms = stored_forms(session, settings, visitor.issuer, visitor.subject)
-    query = select(Identity).where(Identity.subject.in_(forms), Identity.issuer == visitor.issuer)
+    subject_forms = stored_forms(session, settings, visitor.issuer, visitor.subject)
+    query = select(Identity).where(Identity.subject.in_(subject_forms), Identity.issuer == visitor.issuer)
     identity = min(
-        session.scalars(query.with_for_update()), key=lambda candidate: forms.index(candidate.subject), default=None
+        session.scalars(query.with_for_update()),
+        key=lambda candidate: subject_forms.index(candidate.subject),
+        default=None,
     )
     if identity is None:
         return None
-    identity.subject = forms[0]
+    identity.subject = subject_forms[0]
     identity.shown = visitor.shown
     identity.used_at = now
     return session.get_one(Account, identity.account_id)
@@ -121,6 +126,7 @@ def linked_identities(session: Session, account: Account | int) -> Sequence[Iden
 
 def may_use_password(login: str, settings: Settings) -> bool:
     """Return whether the account with this name may sign in with a password, if it has one."""
+    # If an emergency account is configured, everybody else must sign in through a provider.
     return not settings.emergency_account or login == settings.emergency_account
 
 

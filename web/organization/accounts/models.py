@@ -124,7 +124,7 @@ class WebSession(Base):
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     token_hash: Mapped[str] = mapped_column(String(64), unique=True)
     account_id: Mapped[int] = mapped_column(BIG, ForeignKey("web_account.id"))
-    # The progress of the sign-in: see web.organization.accounts.credentials.sessions.Stage.
+    # The progress of the sign-in: a `SignInStage` from credentials/sessions.py.
     stage: Mapped[str] = mapped_column(String(10))
     capacity: Mapped[str] = mapped_column(String(100))  # the position in which the person acts
     # a hash of the person's capacities: see permissions_stamp

@@ -33,6 +33,7 @@ def log_and_notify_owners(
         "" if person_id == SYSTEM.id else person_id for person_id in (by, approver_of(uow.session) or uow.actor.id)
     )
     facts = {"what": str(kind), "by": actor_id, "approved_by": approver, "as": "concerned", "reason": reason}
+    # `WAY_IN` is the kind of message about changed access to an account.
     notices = [
         Notice(person_id=person_id, kind=MessageKind.WAY_IN, key=f"way-in:{uuid.uuid4().hex}", facts=facts, urgent=True)
         for person_id in sorted(set(persons) - {by})

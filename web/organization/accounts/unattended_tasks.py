@@ -54,9 +54,9 @@ def find_unattended_tasks(read: UnitOfWork, *, demo: bool, besides: Collection[s
     filters = [TaskFilter(without_candidates=True)]
     after = ""
     while groups := read.tasks.waiting_groups(limit=BATCH_SIZE, after=after):
-        unreached = set(groups) - _PositionCoverage(read, groups, demo=demo).reached
-        if unreached:
-            filters.append(TaskFilter(candidate_groups=unreached, unassigned=True))
+        uncovered_positions = set(groups) - _PositionCoverage(read, groups, demo=demo).reached
+        if uncovered_positions:
+            filters.append(TaskFilter(candidate_groups=uncovered_positions, unassigned=True))
         after = groups[-1]
     after = ""
     while persons := read.tasks.awaited_persons(limit=BATCH_SIZE, after=after):
@@ -80,8 +80,8 @@ def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> N
     """Notify the people who can appoint staff of the tasks that closing a person's account left unattended."""
     positions = {capacity.position for capacity in capacities_of(uow.session, person, uow.now)}
     filters = [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
-    if unreached := positions - _PositionCoverage(uow, positions, demo=demo).reached:
-        filters.append(TaskFilter(candidate_groups=unreached, unassigned=True))
+    if uncovered_positions := positions - _PositionCoverage(uow, positions, demo=demo).reached:
+        filters.append(TaskFilter(candidate_groups=uncovered_positions, unassigned=True))
     for tasks in (page for task_filter in filters for page in _task_batches(uow, task_filter)):
         unattended_ids = {task.task_id for task in _unattended_among(uow, tasks, demo=demo)}
         notify_locked_out_tasks(uow.session, [task for task in tasks if task.id in unattended_ids], [person], uow.now)
@@ -98,7 +98,7 @@ def _active_users_among(read: UnitOfWork, persons: Collection[str], *, demo: boo
 
 
 class _PositionCoverage:
-    """Which of some positions have a holder (`held`), and which have one who can sign in (`reached`)."""
+    """Records which of some positions have a holder, and which have a holder who can sign in."""
 
     def __init__(self, read: UnitOfWork, groups: Collection[str], *, demo: bool) -> None:
         holders = holders_of_any(read.session, groups, read.now)

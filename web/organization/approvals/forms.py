@@ -31,6 +31,7 @@ FORM_ID: Final = "command-form"
 class ApprovalForm(Form):
     """The only form of a page that sends a command for confirmation."""
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
 
     @property

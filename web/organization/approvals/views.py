@@ -1,4 +1,8 @@
-"""Lists approval requests, shows one with its attachments, and lets a second person answer it."""
+"""Lists approval requests, shows one with its attachments, and lets a second person answer it.
+
+A request holds work that was done on paper, or a draft that another system submitted. It takes effect only when
+somebody else confirms it. The `MARK_REFUSAL` hook turns an error into messages for the user.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The page on which users record an absence with a substitute, or return early."""
+"""The page on which users record an absence with a substitute, or return early.
+
+If the substitute leaves their own position, the absence is cut short, and its remaining days are a "gap". The URL
+argument `gap` names an absence whose gap is to be covered, and `instead` one that is to get another substitute. Flash
+messages use the style "done" for success and "due" for a warning.
+"""
 
 from __future__ import annotations
 
@@ -59,6 +64,7 @@ from workflows.organization.positions.substitutes import eligible_now_or_later
 from workflows.organization.positions.term_history import cut_of
 from workflows.organization.roles import role_of, split_group
 
+# The form field at which to show each `why` code of a refused absence.
 _FIELD_BY_REASON: Final = {
     "period": "end",
     "beyond": "end",
@@ -73,9 +79,11 @@ _FIELD_BY_REASON: Final = {
 class AbsenceForm(Form):
     """Hands the user's work to a substitute. The head of an office needs an order for that."""
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
     html_id = "go"
 
+    # A limit with `ask` only makes the user confirm an unusual date. "=start" refers to the field `start`.
     start = Day(
         _l("First day"),
         within={

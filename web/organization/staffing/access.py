@@ -1,4 +1,8 @@
-"""The access table's entries for the staffing pages: which response each kind of user gets at each route."""
+"""The access table's entries for the staffing pages: which response each kind of user gets at each route.
+
+Each route has "lines". A line names a kind of record (existing or unknown), the users who may reach it, and the
+response that others get.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Describes the staffing commands on the approval pages, with their headings, differences and errors.
 
-The rows of a staff import are grouped for the approver, with ending terms and senior positions first.
+A difference is one row of the approver's before-and-after table, and its cells hold coded values. `value_kind`
+registers how one kind of value becomes text, and `presents` registers the texts of a command. The rows of a staff
+import are grouped, with ending terms and senior positions first.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""The messages that confirm a staffing command to its requester or approver."""
+"""The messages that confirm a staffing command to its requester or approver.
+
+The flash style "done" marks success, and "due" something that still needs attention.
+"""
 
 from __future__ import annotations
 

@@ -31,6 +31,7 @@ class RegisterEditForm(EditForm[Record], ABC):
     `shown` holds the values that the user saw. A command that waits for approval keeps them, to notice later changes.
     """
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
 
     def __init__(self, record: Record, initial: Mapping[str, object] | None = None, *, instance: object = "") -> None:

@@ -1,4 +1,8 @@
-"""The forms for appointments, acting orders and ending a term, and the field messages for their errors."""
+"""The forms for appointments, acting orders and ending a term, and the field messages for their errors.
+
+An acting order lets somebody do the work of a position that they do not hold. Several forms share one page, so
+`instance` keeps their HTML ids unique, and the request's `act` field says which form was sent.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ MAX_REASON_LENGTH: Final = 2000
 class StaffingForm(Form, ABC):
     """A form that submits a staffing command."""
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
 
     @abstractmethod
@@ -96,6 +101,7 @@ class AppointmentForm(StaffingForm):
 
     @override
     def people(self, read: Reading, /) -> People:
+        # People of the position's own unit come first, and people who have left can be chosen too.
         return anybody(read, near=[split_group(self.position)[1]], left=True)
 
     @override

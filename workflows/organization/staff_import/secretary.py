@@ -45,6 +45,7 @@ def ask_for_secretary(
     if (job := candidates.get(answer)) is None:
         return question, None
     ends = (appointment.end for appointment in register.of_position.get(position, ()) if appointment.end)
+    # If the previous secretary left earlier today, the new one starts then rather than at midnight.
     start = max((end for end in ends if register.today < end <= register.now), default=None)
     return question, ProposedTerm(
         who=job.who,

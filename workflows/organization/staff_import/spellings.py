@@ -34,7 +34,7 @@ def ask_spelling(
         lines: The lines of the list that differ from the register.
         values: The register's value and the list's value.
         answers: The user's answers so far.
-        is_corrected: Whether the register's value was corrected manually. By default, `person.corrected` decides.
+        is_corrected: Whether the register's value was corrected manually. By default, the person's record decides.
     """
     key = f"spelling:{field_name}:{lines[0]}"
     options = [f"{prefix}:{text}" for prefix, text in zip((KEEP, TAKE), values, strict=True)]

@@ -1,4 +1,9 @@
-"""Works out the dates of the appointments in a staff list, and how they differ from the register."""
+"""Works out the dates of the appointments in a staff list, and how they differ from the register.
+
+A `ProposedTerm` is an appointment as the list has it, and a `KnownTerm` is one in the register. Where they disagree, an
+`_ask_…` function adds a question for the user and applies the answer if there already is one. A question's `asked` is
+its topic, and `words` is the text or position that it is about.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +27,9 @@ from workflows.organization.staff_import.returning_staff import ask_for_returns
 from workflows.organization.staff_import.spellings import PLACE, ask_spelling, keeps_register
 from workflows.organization.structure.office_names import tidy
 
+# The answer that each person holds a position until the next one starts.
 IN_TURN: Final = "in_turn"
+# The answer that the date in a remark is not the person's last day.
 NO_END: Final = "no_end"
 UNTIL: Final = "until"
 """The prefix of the answer that confirms a date as the last day."""
@@ -144,6 +151,7 @@ def _resolve_holder_conflict(
     if all(tenure.end and tenure.end <= next_start for tenure, next_start in zip(timeline, starts[1:], strict=False)):
         return
     key = f"holder:{position}"
+    # People can hold the position in turn only if no two of them start at the same time.
     options = [*([IN_TURN] if len(set(starts)) == len(starts) else []), *(f"line:{term.lines[0]}" for term in claimed)]
     answer = answers.get(key, "")
     numbers = [number for term in claimed for number in term.lines]

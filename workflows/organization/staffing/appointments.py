@@ -1,4 +1,8 @@
-"""Commands that give somebody a position, or let somebody act in one."""
+"""Commands that give somebody a position, or let somebody act in one.
+
+`check` tests the requester's permission, and `actions` names what may need two-person approval. `differences` is what
+the approver sees, and `subjects` are the people and positions on whose pages a waiting request is listed.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +58,7 @@ class AppointmentCandidate:
     person: str = ""
     name: str = ""
     email: str = ""
+    # Whether the person gives up their current positions.
     leaves_positions: bool = False
 
 

@@ -1,4 +1,8 @@
-"""Commands that correct a person's name or email address, and record or undo their departure."""
+"""Commands that correct a person's name or email address, and record or undo their departure.
+
+`covers` lists the actions of the two-person rule that a command may perform, and `actions` returns those that apply to
+this particular change. `shown` holds the values that the form displayed, to detect concurrent edits.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds what a staffing command would change by making a dry run, so that no side effect is missed."""
+"""Finds what a staffing command would change by making a dry run, so that no side effect is missed.
+
+The result is the before-and-after table that an approver sees. Each cell consists of `CodedValue`s, which the web layer
+translates into the reader's language.
+"""
 
 from __future__ import annotations
 
@@ -118,6 +122,8 @@ class _Comparison:
             for edge in (row.valid_from, row.valid_to)
             if edge
         ]
+        # The starts and ends of the changed appointments. An order or absence that now ends at one of them ends because
+        # of it.
         self._term_edges = {*edges, *(max(edge, now) for edge in edges)}
 
     def rows(self) -> list[ApprovalDifference]:

@@ -1,4 +1,9 @@
-"""Decides which staffing changes a person may make, and which actions of the two-person rule they count as."""
+"""Decides which staffing changes a person may make, and which actions of the two-person rule they count as.
+
+The two-person rule names the actions, such as "appoint" and "dismiss", that need a second person's approval. A change
+that counts as no action needs none. To staff a position is to decide who holds it, and a term is an appointment or an
+acting order.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +32,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
+# The roles that sign, decide or administer. Access to their holders' accounts is always sensitive.
 _DECIDERS: Final = frozenset({*DecisionBody, "deputy_governor", ADMINISTRATOR})
 
 
@@ -116,6 +122,7 @@ class StaffingRules:
             gaining: The people who get the term or the order. An acting head needs approval to give themselves either.
         """
         groups = self._actor.groups
+        # The stricter checks on self-interest and rank apply only to somebody who works under an acting order.
         own_positions = self._own_positions
         own_gain = own_positions is not None and self._actor.id in gaining
 

@@ -27,9 +27,10 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
     covers: ClassVar[tuple[str, ...]] = ("substitutes",)
 
     role: str
+    # The roles that may substitute from `start` on.
     able: Substitutes
     start: dt.date
-    seen: int  # the newest rule on the requester's page
+    seen: int  # The id of the newest rule that the requester saw, to detect a concurrent change.
     reason: str
 
     @override

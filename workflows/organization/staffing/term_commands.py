@@ -1,4 +1,9 @@
-"""Commands that end, transfer, correct or restore existing terms."""
+"""Commands that end, transfer, correct or restore existing terms (appointments and acting orders).
+
+`check` tests the requester's permission. `covers` lists the actions of the two-person rule that a command may perform,
+and `actions` returns those that apply to this change. `subjects` are the people and positions on whose pages a waiting
+request is listed.
+"""
 
 from __future__ import annotations
 
@@ -66,6 +71,7 @@ class EndTerm(StaffingCommand[bool]):
     kind: ClassVar[str] = "end_term"
     covers: ClassVar[tuple[str, ...]] = ("dismiss",)
 
+    # The id of the appointment or, with `is_order`, of the acting order.
     term: int
     reason: str
     is_order: bool = False
@@ -267,6 +273,7 @@ class EarlierPositions:
     """The positions that a person had left for an appointment that is now undone."""
 
     restored: Sequence[str]
+    # Could not be restored, because somebody else holds them or their office is closed.
     occupied: Sequence[str]
 
 

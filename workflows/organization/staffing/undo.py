@@ -1,4 +1,8 @@
-"""Undoes a staff import. The register never deletes a term, so new rows are cancelled or closed instead."""
+"""Undoes a staff import. The register never deletes a term, so new rows are cancelled or closed instead.
+
+The import recorded a `WrittenRow` for each row that it touched. Its `before` has the previous values of the changed
+columns, and is empty for a row that the import added. The import's `scope` is the code of its province.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +74,11 @@ class UndoStaffImport(UndoImport):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        """Count the action for which the import was approved, and each change in both directions."""
+        """Return the actions of the two-person rule that the undo counts as.
+
+        These include the action for which the import was approved. Every changed appointment counts both as an
+        appointment and as a dismissal.
+        """
         stored_import = self.stored(uow)
         rules = StaffingRules(uow)
         rows = _imported_rows(uow, stored_import)

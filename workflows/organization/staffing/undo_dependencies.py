@@ -1,4 +1,7 @@
-"""Finds the later work that depends on a staff import."""
+"""Finds the later work that depends on a staff import, and therefore prevents undoing it.
+
+`rows` maps each register row that the import touched to its `WrittenRow`, whose `before` is empty for an added row.
+"""
 
 from __future__ import annotations
 
@@ -75,10 +78,11 @@ def _actors(session: Session, terms: Sequence[PositionAppointment], since: dt.da
     """Yield the people who have acted in an imported position."""
     for name in _AUDIT_TABLES:
         log = Base.metadata.tables[name].c
+        # Excluding the system actor as a literal lets the query use a partial index.
         conditions = (
             log.actor.in_({term.person_id for term in terms}),
             log.actor != literal(SYSTEM.id, literal_execute=True),
-        )  # matches a partial index
+        )
         query = select(log.actor, log.capacity, func.max(log.at)).where(*conditions, log.at >= since)
         last_action_at = {
             (actor, capacity): at for actor, capacity, at in session.execute(query.group_by(log.actor, log.capacity))

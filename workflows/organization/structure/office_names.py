@@ -49,6 +49,7 @@ _IN_DISTRICT: Final = re.compile(r"(?:\s*\(\s*(?:อำเภอ)?|\s+อำเ�
 _DISTRICT_OFFICE_PREFIX: Final = re.compile(r"^(?:ที่ว่าการ|ที่ทำการปกครอง)\s*(?=อำเภอ)")
 _PROVINCIAL_OFFICE_NAMES: Final = frozenset({"", "สำนักงาน", "ศาลากลาง", "สำนักงานผู้ว่าราชการ"})
 """The names that mean the province itself or its office, after the province's name is removed."""
+# The words that begin the name of an office.
 _OFFICES: Final = (
     "สำนักงาน(?!ปลัด)",
     "ที่ทำการ",
@@ -64,6 +65,7 @@ _OFFICES: Final = (
     "หอการค้า",
     "สภาอุตสาหกรรม",
 )
+# The words that begin the name of a group, division or section within an office.
 _PARTS: Final = (
     "กลุ่ม(?!จังหวัด|เกษตรกร|ออมทรัพย์|อาสา|รักษ์|แม่บ้าน|วิสาหกิจ)",
     "ฝ่าย",
@@ -155,6 +157,7 @@ def _split_office_and_part(text: str) -> tuple[str, str]:
 def _cluster(text: str, province: str) -> str | None:
     """Return the cluster that a text refers to, by default the province's own, or None if it refers to none."""
     folded = fold(text).replace(" ", "")
+    # OSM is the usual abbreviation for a cluster's strategy office.
     if "กลุ่มจังหวัด" not in folded and "osm" not in folded:
         return None
     named = [name for name in _CLUSTERS if name in folded]

@@ -63,6 +63,8 @@ def similar_offices(name: str, offices: Mapping[str, str], province: str) -> lis
 
 @lru_cache(maxsize=8_192)
 def _features(name: str, province: str) -> tuple[str, tuple[str, ...]]:
+    """Return the distinctive part of an office's name, and the numbers in it."""
+    # The key of an office in another province ends in "@" and that province's code, which must match like a number.
     core = office_name_key(_GENERAL_WORDS.sub("", without_head_title(tidy(name))), province)
     return core, tuple(re.findall(r"\d+|@.*", core))
 

@@ -43,6 +43,7 @@ def ask() -> str | Response:
     """
     typed_login = request.form.get("login", "")
     settings = composition().settings
+    # If an emergency account is configured, everybody else signs in through a provider and has no password.
     if not typed_login.strip() or not has_mail(settings) or settings.emergency_account:
         return _page()
     with reading() as read:

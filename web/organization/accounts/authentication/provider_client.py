@@ -98,6 +98,7 @@ def begin_authorization(provider: Provider, intent: Mapping[str, Any], *, force_
     url: str = authorization.pop("url")
     for name in [name for name in session if name.startswith(_STATE)]:
         del session[name]  # Keep only one attempt, because a cookie's size is limited.
+    # Authlib keeps the extra argument `errand` with its state, from which `saved_intent` reads it.
     client.save_authorize_data(redirect_uri=redirect_uri, errand=dict(intent), **authorization)
     return url
 

@@ -1,4 +1,9 @@
-"""The views for signing in with a work account: going to the provider, returning, and signing out there."""
+"""The views for signing in with a work account: going to the provider, returning, and signing out there.
+
+A work account is an account at an OpenID Connect provider, and a `Visitor` is the identity that the provider reports.
+The `intent` is saved during the round trip, and its "for" key holds the purpose. Flash messages use the style "done"
+for success and "due" for a warning.
+"""
 
 from __future__ import annotations
 
@@ -184,7 +189,7 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
         return account, browser_session.open_browser_session(uow, account, skip_two_factor=visitor.has_second_step)
 
     try:
-        account, entrance = transact(open_session, actor=SYSTEM)
+        account, new_session = transact(open_session, actor=SYSTEM)
     except _OpensAnother:
         log_security_warning("identity_refused", provider=provider.key)
         return sign_in_error_response(_already_linked_message(provider), HTTPStatus.CONFLICT)
@@ -199,10 +204,10 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
                 shown=visitor.shown,
             )
         return make_response(page, HTTPStatus.FORBIDDEN)
-    if entrance is None:
+    if new_session is None:
         log_security_warning("visitor_refused", provider=provider.key, account=account.id)
         return sign_in_error_response(_("Your account here is closed. Ask your administrator."), HTTPStatus.FORBIDDEN)
-    return finish_sign_in(entrance, account.id, next_url=intent.get("next", ""), provider=provider.key)
+    return finish_sign_in(new_session, account.id, next_url=intent.get("next", ""), provider=provider.key)
 
 
 class _OpensAnother(Exception):

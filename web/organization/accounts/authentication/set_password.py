@@ -71,11 +71,11 @@ def go_on() -> tuple[str, int] | Response:
             return _page(read, *_link(read), [FormError("new_password", problem)])
     with computing():
         hashed = hash_password(password)
-    entrance = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
-    if entrance is None:  # Another request used the link first.
+    new_session = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
+    if new_session is None:  # Another request used the link first.
         return _code_page(LinkStatus.USED), 422
     log_security_event("password_set_by_link", account=account_id, purpose=purpose)
-    return finish_sign_in(entrance, account_id)
+    return finish_sign_in(new_session, account_id)
 
 
 @blueprint.errorhandler(CSRFError)

@@ -1,7 +1,8 @@
 """The pages for signing in and out.
 
-They cover the name and password, two-factor authentication, the choice of a capacity and the demo's one-click sign-in.
-The sign-in page explains why the browser's session has ended, as does the response to a form sent after that.
+They cover the name and password, two-factor authentication (the "second step"), the choice of a capacity (the position
+in which the user works) and the demo's one-click sign-in. The sign-in page also explains why the browser's last session
+ended. Flash messages use the style "done" for success and "due" for a warning.
 """
 
 from __future__ import annotations
@@ -114,7 +115,7 @@ def sign_in_submit() -> tuple[str, int] | Response:
         wait = lockout.remaining_wait(read.session, buckets, read.now)
     verified_hash: str | None = None
     if wait is None:
-        with computing():  # Count the attempt in here, so that attempts that are still queued do not count.
+        with computing():  # This waits for a CPU slot. Attempts that are still queued are not counted.
             wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
             if wait is None and is_password(stored_hash, password):
                 verified_hash = hash_password(password) if is_outdated(stored_hash or "") else stored_hash
@@ -126,10 +127,10 @@ def sign_in_submit() -> tuple[str, int] | Response:
     if verified_hash is None:
         log_security_warning("sign_in_failed", account=account_id)
         return sign_in_error_response(_wrong_credentials_message(typed_login), 422)
-    entrance = transact(lambda uow: _open_session(uow, login, stored_hash, verified_hash, buckets), actor=SYSTEM)
-    if entrance is None:  # The account was closed, or its password changed, during the check.
+    new_session = transact(lambda uow: _open_session(uow, login, stored_hash, verified_hash, buckets), actor=SYSTEM)
+    if new_session is None:  # The account was closed, or its password changed, during the check.
         return sign_in_error_response(_wrong_credentials_message(typed_login), 422)
-    return finish_sign_in(entrance, account_id)
+    return finish_sign_in(new_session, account_id)
 
 
 @blueprint.get("/sign-in/code")
@@ -164,13 +165,14 @@ def second_step_submit() -> tuple[str, int] | str | Response:
         with reading() as read:
             typed_code = request.form.get("code", "")
             proof = two_factor.find_proof(read.session, web_session.account_id, typed_code, current_cipher(), read.now)
+    # The authenticator's stored secret cannot be decrypted.
     except SealBroken:
         log_security_warning("second_factor_unreadable", account=web_session.account_id)
         return _code_page(_("The authenticator cannot be checked at the moment. Use a recovery code.")), 422
-    entrance = None
+    new_session = None
     if proof is not None:
-        entrance = transact(lambda uow: _complete_two_factor(uow, web_session, proof, buckets), actor=SYSTEM)
-    if proof is None or entrance is None:
+        new_session = transact(lambda uow: _complete_two_factor(uow, web_session, proof, buckets), actor=SYSTEM)
+    if proof is None or new_session is None:
         log_security_warning("second_step_failed", account=web_session.account_id, session=web_session.id)
         return _code_page(_("This code is incorrect or has already been used. Enter the one shown now.")), 422
     if proof.recovery_code is not None:
@@ -178,10 +180,10 @@ def second_step_submit() -> tuple[str, int] | str | Response:
             codes_left = two_factor.recovery_codes_left(read.session, web_session.account_id)
         log_security_event("recovery_code_used", account=web_session.account_id, left=codes_left)
         message = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", codes_left)
-        response = finish_sign_in(entrance, web_session.account_id)
+        response = finish_sign_in(new_session, web_session.account_id)
         flash(message, "due" if codes_left <= two_factor.FEW_LEFT else "done")
         return response
-    return finish_sign_in(entrance, web_session.account_id)
+    return finish_sign_in(new_session, web_session.account_id)
 
 
 @blueprint.get("/sign-out")
@@ -200,6 +202,7 @@ def sign_out() -> Response:
     provider_key = session.pop(browser_session.LAST_PROVIDER_KEY, None)
     transact(browser_session.end_browser_session, actor=SYSTEM)
     flash(_("You have signed out."), "done")
+    # With `left`, the sign-in page offers to sign out of that provider too.
     return redirect(url_for("accounts.sign_in", left=provider_key), code=303)
 
 
@@ -236,10 +239,10 @@ def demo_switch() -> Response:
             uow, account, capacity=request.form.get("capacity", ""), skip_two_factor=True
         )
 
-    entrance = transact(open_demo_session, actor=SYSTEM)
-    if entrance is None:
+    new_session = transact(open_demo_session, actor=SYSTEM)
+    if new_session is None:
         abort(404)
-    return finish_sign_in(entrance, None)
+    return finish_sign_in(new_session, None)
 
 
 def _open_session(
@@ -270,16 +273,18 @@ def _complete_two_factor(
 
 
 def finish_sign_in(
-    entrance: NewSession, account_id: int | None, *, next_url: str | None = None, **facts: str
+    new_session: NewSession, account_id: int | None, *, next_url: str | None = None, **facts: str
 ) -> Response:
     """Give the browser its session, and redirect to the requested page. By default, the form names that page."""
     next_url = safe_page_url(request.form.get("next") if next_url is None else next_url, "")
-    browser_session.store_in_cookie(entrance)
-    if entrance.stage is SignInStage.CODE:
-        log_security_event("first_step_passed", account=account_id, session=entrance.session_id, **facts)
+    browser_session.store_in_cookie(new_session)
+    if new_session.stage is SignInStage.CODE:
+        log_security_event("first_step_passed", account=account_id, session=new_session.session_id, **facts)
         return redirect(url_for("accounts.second_step", next=next_url or None), code=303)
-    log_security_event("signed_in", account=account_id, session=entrance.session_id, stage=entrance.stage, **facts)
-    if entrance.stage is SignInStage.ENROL:
+    log_security_event(
+        "signed_in", account=account_id, session=new_session.session_id, stage=new_session.stage, **facts
+    )
+    if new_session.stage is SignInStage.ENROL:
         return redirect(url_for("own_factor.show", next=next_url or None), code=303)
     return redirect(next_url or "/", code=303)
 

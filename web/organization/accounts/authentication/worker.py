@@ -44,6 +44,8 @@ class PasswordRequests:
                 .join(Person, Person.id == Account.person_id)
                 .where(Account.id.in_(account_ids), are_open(uow.now), Person.email.is_not(None))
             ).all()
-            admitted = issue_links(uow.session, accounts, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
-            queue_link_emails(uow.session, admitted, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
+            issued_links = issue_links(
+                uow.session, accounts, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings
+            )
+            queue_link_emails(uow.session, issued_links, Purpose.NEW_PASSWORD, now=uow.now, settings=self._settings)
         return len(requested_ids)

@@ -1,4 +1,8 @@
-"""Decides whether a provider has really authenticated a user again after a request with `max_age=0`."""
+"""Decides whether a provider has really authenticated a user again after a request with `max_age=0`.
+
+The OpenID Connect claim `auth_time` proves that. Providers that were set up before the claim became required are
+exempt, which an `AuthTimeException` row records.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,10 @@ def is_required(session: Session, provider: Provider) -> bool:
 
 
 def record_exceptions(session: Session, providers: Sequence[Provider], *, all_are_older: bool) -> None:
-    """Give the exception to the configured providers that predate the rule. The migration knows only linked issuers."""
+    """Exempt the configured providers that were set up before `auth_time` became required.
+
+    The schema migration knew only the issuers of linked accounts, so its rows without a client id are replaced here.
+    """
     if not providers:
         return
     linked = delete(AuthTimeException).filter_by(client_id=None).returning(AuthTimeException.issuer)

@@ -1,4 +1,7 @@
-"""Hashes a person's capacities so that sessions end when they change, and decides who needs a second factor."""
+"""Hashes a person's capacities so that sessions end when they change, and decides who needs a second factor.
+
+A capacity is a position that the person holds, or in which an acting order lets them work.
+"""
 
 from __future__ import annotations
 

@@ -23,6 +23,7 @@ from web.organization.accounts.models import Account, WebSession, are_open
 
 USE_WRITTEN_EVERY: Final = dt.timedelta(minutes=1)
 TWO_FACTOR_TIMEOUT: Final = dt.timedelta(minutes=10)
+# How long after proving their identity a user may make security changes without proving it again.
 CONFIRMED_FOR: Final = dt.timedelta(minutes=10)
 Moment: TypeAlias = dt.datetime | BindParameter[dt.datetime]
 
@@ -48,6 +49,7 @@ class EndReason(StrEnum):
     AUTHORITY_CHANGED = "authority_changed"
     DISABLED = "disabled"
     IDLE = "idle"
+    # the session reached its maximum lifetime
     ABSOLUTE = "absolute"
 
 
@@ -59,12 +61,16 @@ class OpenSession:
     account_id: int
     person_id: str
     login: str
+    # Whether the user must first choose a new password, because somebody else knows the current one.
     must_choose: bool
     stage: SignInStage
+    # The position in which the user is working.
     capacity: str
+    # The permissions stamp: a hash of all the user's positions. The session ends when they change.
     authority: str
     created_at: dt.datetime
     last_seen_at: dt.datetime
+    # When the user last proved their identity.
     confirmed_at: dt.datetime
 
 

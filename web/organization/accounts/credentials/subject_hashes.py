@@ -1,5 +1,8 @@
 """Stores a subject (`sub`) that is or may be a citizen number only as a keyed hash.
 
+The subject is the id by which a sign-in provider knows a user. For ThaID, the national digital identity, it can be the
+13-digit citizen number. A link is an `Identity` row, which ties a subject to an account. "Sealed" means encrypted.
+
 The hash key is random and never changes. Rotating the installation's key only encrypts it again, so links keep working
 without their owners signing in. If no stored key can be decrypted, new links get a new one.
 """

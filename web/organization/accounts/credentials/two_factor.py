@@ -24,9 +24,10 @@ from web.organization.accounts.credentials.readable_codes import (
 from web.organization.accounts.models import RecoveryCode, SecondFactor
 
 ISSUER: Final = "Saanphaen"
-STEP: Final = 30  # seconds
+STEP: Final = 30
 DIGITS: Final = 6
 RECOVERY_CODES: Final = 10
+# The user is warned when at most this many recovery codes are left.
 FEW_LEFT: Final = 3
 _TOLERATED_STEPS: Final = (0, -1, 1)  # Clocks differ, and typing takes time.
 
@@ -75,13 +76,13 @@ def purpose_of(account_id: int) -> str:
     return f"second factor of account {account_id}"
 
 
-def secret_of(factor: SecondFactor, sealer: SecretCipher) -> str:
+def secret_of(factor: SecondFactor, cipher: SecretCipher) -> str:
     """Return the shared secret.
 
     Raises:
         SealBroken: The secret was encrypted with another key.
     """
-    return sealer.unseal(factor.sealed, purpose=purpose_of(factor.account_id))
+    return cipher.unseal(factor.sealed, purpose=purpose_of(factor.account_id))
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +93,7 @@ class Proof:
     recovery_code: int | None = None  # the id of a recovery code
 
 
-def find_proof(session: Session, account_id: int, text: str, sealer: SecretCipher, now: dt.datetime) -> Proof | None:
+def find_proof(session: Session, account_id: int, text: str, cipher: SecretCipher, now: dt.datetime) -> Proof | None:
     """Return the proof for a typed code, or None if the code is wrong. Nothing is written.
 
     Raises:
@@ -106,7 +107,7 @@ def find_proof(session: Session, account_id: int, text: str, sealer: SecretCiphe
         stored = find_recovery_code(session, account_id, code)
         is_correct = is_password(stored.code_hash if stored else None, code[GROUP_LENGTH:])
         return Proof(recovery_code=stored.id) if stored is not None and is_correct else None
-    step = matching_step(secret_of(factor, sealer), code, now)
+    step = matching_step(secret_of(factor, cipher), code, now)
     return None if step is None or step <= factor.last_step else Proof(step=step)
 
 

@@ -55,8 +55,8 @@ def invite(
     session.flush()
     order = {invitee.person_id: index for index, invitee in enumerate(invitees)}
     accounts = session.scalars(select(Account).where(Account.person_id.in_(order))).all()
-    admitted = issue_links(session, accounts, Purpose.INVITATION, now=now, settings=settings, made_by=made_by)
-    return sorted(admitted, key=lambda admission: order[admission.person_id])
+    issued_links = issue_links(session, accounts, Purpose.INVITATION, now=now, settings=settings, made_by=made_by)
+    return sorted(issued_links, key=lambda link: order[link.person_id])
 
 
 def issue_links(

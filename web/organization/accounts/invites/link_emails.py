@@ -26,7 +26,7 @@ def has_mail(settings: Settings) -> bool:
 
 def queue_link_emails(
     session: Session,
-    admitted: Sequence[Admission],
+    issued_links: Sequence[Admission],
     purpose: Purpose,
     *,
     now: dt.datetime,
@@ -34,23 +34,23 @@ def queue_link_emails(
     by: str = "",
 ) -> None:
     """Queue an email to each of these people, for the worker to send. `by` is the person named as the sender."""
-    sealer = cipher_for_settings(settings)
+    cipher = cipher_for_settings(settings)
     emails = [
         ConfidentialEmail(
-            person_id=admission.person_id,
+            person_id=link.person_id,
             kind=MessageKind(purpose),
             facts={
-                "account": admission.login,
-                "until": admission.ends_at.isoformat(),
-                "to": admission.email,
+                "account": link.login,
+                "until": link.ends_at.isoformat(),
+                "to": link.email,
                 "by": by,
-                "may_use_password": admission.may_use_password,
-                "has_password": admission.has_password,
+                "may_use_password": link.may_use_password,
+                "has_password": link.has_password,
             },
-            enclosed=sealer.seal(
-                one_time_link_url(admission.token, settings.site_url), purpose=encryption_purpose(admission.person_id)
+            enclosed=cipher.seal(
+                one_time_link_url(link.token, settings.site_url), purpose=encryption_purpose(link.person_id)
             ),
         )
-        for admission in admitted
+        for link in issued_links
     ]
     queue_confidential_emails(session, emails, now=now)

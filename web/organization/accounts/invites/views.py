@@ -1,7 +1,8 @@
 """The pages on which administrators invite people, by email or with slips that they print, cut and hand over.
 
 A slip gives one person's sign-in name, and the URL and code both as text to type and as a QR code. The pages also show
-until when each invitation can be used, and whether its email has been sent.
+until when each invitation can be used, and whether its email has been sent. Flash messages use the style "done" for
+success and "due" for a warning.
 """
 
 from __future__ import annotations
@@ -82,20 +83,18 @@ class Slip:
     ends_at: dt.datetime
 
 
-def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:
+def slip_of(link: Admission, positions: Sequence[str], site_url: str) -> Slip:
     """Return a person's slip in the current language."""
-    methods = SignInMethods(
-        composition().settings.sign_in_providers, admission.may_use_password, admission.has_password
-    )
+    methods = SignInMethods(composition().settings.sign_in_providers, link.may_use_password, link.has_password)
     return Slip(
         language=language(),
-        name=admission.name,
+        name=link.name,
         positions=positions,
-        later=methods.later(admission.lasting_login),
-        by_address=admission.login != admission.lasting_login and (admission.may_use_password or not methods.providers),
-        code=admission.token,
-        picture=qr_code_svg(one_time_link_url(admission.token, site_url)),
-        ends_at=admission.ends_at,
+        later=methods.later(link.lasting_login),
+        by_address=link.login != link.lasting_login and (link.may_use_password or not methods.providers),
+        code=link.token,
+        picture=qr_code_svg(one_time_link_url(link.token, site_url)),
+        ends_at=link.ends_at,
     )
 
 
@@ -184,24 +183,24 @@ def send() -> str | Response:
         reachable = [
             invitee for invitee in invitees if not by_mail or invitee.can_be_emailed(shared=bool(form.get("shared")))
         ]
-        admitted = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
+        issued_links = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
         action_kind = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
-        log_account_action(uow, [admission.person_id for admission in admitted], action_kind, by=uow.actor.id)
+        log_account_action(uow, [link.person_id for link in issued_links], action_kind, by=uow.actor.id)
         if by_mail:
             queue_link_emails(
-                uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id
+                uow.session, issued_links, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id
             )
-        return admitted, len(invitees) - len(reachable)
+        return issued_links, len(invitees) - len(reachable)
 
-    admitted, skipped_count = transact(create_invitations) if not by_mail or has_mail(settings) else ([], 0)
-    for admission in admitted:
+    issued_links, skipped_count = transact(create_invitations) if not by_mail or has_mail(settings) else ([], 0)
+    for link in issued_links:
         log_security_event(
-            "invited", account=admission.account_id, by=current_user.account_id, way="mail" if by_mail else "paper"
+            "invited", account=link.account_id, by=current_user.account_id, way="mail" if by_mail else "paper"
         )
-    if admitted and not by_mail:
-        return slips_page(admitted)
-    if admitted:
-        flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(admitted)), "done")
+    if issued_links and not by_mail:
+        return slips_page(issued_links)
+    if issued_links:
+        flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(issued_links)), "done")
     if skipped_count:
         message = ngettext(
             "%(num)d person cannot be emailed (see the list). Print a sign-in slip instead.",
@@ -209,7 +208,7 @@ def send() -> str | Response:
             skipped_count,
         )
         flash(message, "due")
-    elif not admitted:
+    elif not issued_links:
         flash(_("Nobody was invited: tick some people first."), "due")
     return redirect(url_for("inviting.show", **criteria.link_arguments), code=303)
 
@@ -229,24 +228,24 @@ def confirm_local_links() -> str | None:
     )
 
 
-def slips_page(admitted: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
+def slips_page(issued_links: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
     """Return a printable page of slips, each in its person's language. The links are not stored anywhere else."""
     site = _site_url()
     with reading() as read:
-        positions = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
-        languages = languages_of(read.session, [admission.person_id for admission in admitted])
+        positions = positions_of(read.session, [link.person_id for link in issued_links], read.now)
+        languages = languages_of(read.session, [link.person_id for link in issued_links])
         groups = {group for person_positions in positions.values() for group in person_positions}
         titles = {}
         slips = []
-        for admission in admitted:
-            locale = languages[admission.person_id]
+        for link in issued_links:
+            locale = languages[link.person_id]
             with force_locale(locale):
                 if locale not in titles:
                     titles[locale] = directory().group_titles(read.session, groups)
                 slips.append(
                     slip_of(
-                        admission,
-                        [titles[locale][position] for position in positions.get(admission.person_id, ())],
+                        link,
+                        [titles[locale][position] for position in positions.get(link.person_id, ())],
                         site,
                     )
                 )

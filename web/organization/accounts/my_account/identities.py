@@ -1,4 +1,7 @@
-"""The page on which users link and unlink their work accounts, or confirm their identity with one."""
+"""The page on which users link and unlink their work accounts, or confirm their identity with one.
+
+A work account is an account at a single sign-on provider. The flash style "due" marks a warning.
+"""
 
 from __future__ import annotations
 

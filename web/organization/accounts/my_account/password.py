@@ -90,6 +90,8 @@ def confirm_submit() -> tuple[str, int] | Response:
 
 
 def _needs_current_password() -> bool:
+    # `must_choose` means that somebody else set the password, and `confirmed` that the user has just proved their
+    # identity.
     return not (current_user.must_choose and current_user.confirmed)
 
 

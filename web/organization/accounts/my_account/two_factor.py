@@ -1,4 +1,8 @@
-"""The pages on which users set up two-factor authentication, get new recovery codes, or turn it off."""
+"""The pages on which users set up two-factor authentication, get new recovery codes, or turn it off.
+
+During set-up, the new secret travels in the form, encrypted ("sealed"). `while_enrolling` keeps a page open to users
+who must set up a second factor before they do anything else. The flash style "due" marks a warning.
+"""
 
 from __future__ import annotations
 
