@@ -168,7 +168,7 @@ def _keep_session_after_own_change(response: Response) -> Response:
     if (
         changed
         and capacities
-        and needs_second_factor(capacities, settings) <= needs_second_factor(current_user.capacities, settings)
+        and (not needs_second_factor(capacities, settings) or needs_second_factor(current_user.capacities, settings))
     ):
         with unit_of_work(SYSTEM) as uow:
             sessions.update_permissions_stamp(uow.session, current_user.session_id, stamp_of(capacities, settings))
