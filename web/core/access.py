@@ -1,4 +1,8 @@
-"""Declares who may use the routes of this package, as entries of the access table."""
+"""Declares who may use the routes of this package, as entries of the access table.
+
+The access table documents the expected response of every route for each audience, and tests check the application
+against it. `KNOWN` and `UNKNOWN` targets are URLs of things that do and do not exist.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Declares the pages and request handling that all areas share to the web application."""
+"""Registers the shared pages and request handling with the web application.
+
+Each feature package declares such a `WebArea`. The `Ordered` numbers position its routes in the access table.
+"""
 
 from __future__ import annotations
 

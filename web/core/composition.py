@@ -1,4 +1,7 @@
-"""Holds the application's engine, user directory and file store, and opens transactions for views."""
+"""Holds the application's engine, user directory and file store, and opens transactions for views.
+
+A "unit of work" is a transaction that may write, and a "reading" is a read-only transaction.
+"""
 
 from __future__ import annotations
 
@@ -109,6 +112,7 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
         try:
             yield uow
         finally:
+            # Add the IDs of the process instances that the transaction locked to the request's log entry.
             note_instances(uow.locked)
     if actor != SYSTEM:
         setattr(g, _SAVED_KEY, True)
@@ -138,7 +142,7 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     """Open a read-only transaction, which has the same services as a unit of work.
 
     Args:
-        hand_on: Keep the transaction open for the next `reading` of this request, which saves starting another. It is
+        keep_open: Keep the transaction open for the next `reading` of this request, which saves starting another. It is
             closed before any write and at the end of the request.
     """
     manager: AbstractContextManager[Reading]
@@ -199,7 +203,7 @@ def transact(
 
 
 def typed_feel(text: str) -> object:
-    """Evaluate a value that a user typed in FEEL.
+    """Evaluate a value that a user typed in FEEL, the expression language of process diagrams.
 
     Raises:
         UnreadableValue: The text is not valid FEEL. The message is meant for the user.

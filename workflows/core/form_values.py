@@ -1,4 +1,7 @@
-"""Converts form values and process variables to typed values, or raises an error that explains why not."""
+"""Converts form values and process variables to typed values, or raises an error that explains why not.
+
+The module also splits a typed text into "points", which are the items of a list, such as a committee's remarks.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ from workflows.core.thai import trimmed
 E = TypeVar("E", bound=StrEnum)
 _TRIMMED_CHARACTERS = " •-\t"
 _DASHES = " -\N{EN DASH}\N{EM DASH}\N{MINUS SIGN}"
-# matches Thai digits, but not 1.5
+# Matches the number of a point, such as "1.", "(๒)" or "ข้อ 3" (item 3), but not 1.5.
 _NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")
 _BULLET = re.compile(r"•|-\s")
 _SUB_POINT = re.compile(rf"\(?(?:ข้อ ?)?(\d{{1,2}})\.\d|\(?[ก-ฮa-z][.)]\s|{_BULLET.pattern}")

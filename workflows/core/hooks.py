@@ -1,5 +1,7 @@
 """Hooks, through which an area calls code of a higher area without importing it.
 
+An area is a feature package, such as plans or budget. Areas are layered, and one may import only those below it.
+
 The lower area defines a `Hook` beside the code that calls it. The higher area lists `HOOK.provided_by(...)` in its
 declaration. `workflows.install` connects the two for the whole process, and `web.create_app` does so for the pages.
 """

@@ -1,4 +1,7 @@
-"""Separates the job types of Saanphaen's handlers from those that an office may give its own workers."""
+"""Separates the job types of Saanphaen's handlers from those that an office may give its own workers.
+
+A job type is the name with which a BPMN service task selects the code that runs it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Compares the numbers of official letters, which people type in many ways."""
+"""Compares the numbers of official letters, which people type in many ways.
+
+A number such as "มท 0211.6/1234" consists of an abbreviation, the code of the issuing office and a serial number.
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,10 @@ _TONE_BEFORE_VOWEL: Final = re.compile(r"([\u0e48-\u0e4b])([\u0e31\u0e34-\u0e39]
 _SLASH: Final = re.compile(r"[\\\u2044\u2215]")
 _DASH: Final = re.compile(r"[\u2010-\u2015\u2212]")
 _PUNCTUATION: Final = re.compile(r"(?:[^\w\u0e01-\u0e4e]|_)+")
+# Words that may precede the number: grades of urgency, "with reference to", "letter" and "number".
 _LABELS: Final = re.compile(r"^(?:ด่วนที่สุด|ด่วนมาก|ด่วน|อ้างถึง|ตาม|หนังสือ|เลข|ที่)+")
 _PREFIX: Final = re.compile(r"^[^0-9]*")
+# A date that follows the number, introduced by "ลงวันที่" (dated) or its abbreviation.
 _DATE: Final = re.compile(
     r"""
     (?: (?:ลง)?วันที่ | (?<!/)ล\.?ว ) [.:]*

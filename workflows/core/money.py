@@ -1,4 +1,7 @@
-"""Converts and formats money. Every stored amount is a whole number of satang, and people read baht."""
+"""Converts and formats money.
+
+Every stored amount is a whole number of satang (hundredths of a baht), and people read baht.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Orders what several areas contribute to one sequence, such as listeners or task panels."""
+"""Orders what several feature packages (areas) contribute to one sequence, such as listeners or task panels."""
 
 from __future__ import annotations
 

@@ -20,21 +20,22 @@ def short_names(names: Iterable[str], limit: int = 90) -> dict[str, str]:
 
     Different names always get different short forms. A name that cannot be distinguished within the limit stays whole.
     """
-    lines = {name: " ".join(name.split()) for name in names}
-    differences: dict[str, set[int]] = {line: set() for line in lines.values()}
-    short = {}
+    line_by_name = {name: " ".join(name.split()) for name in names}
+    differences: dict[str, set[int]] = {line: set() for line in line_by_name.values()}
+    short_by_line = {}
     groups = [list(differences)]
+    # Each round shows one more difference for the names whose short forms are still equal.
     for _round in range(_MAX_DIFFERENCES):
         for group in groups:
             for line, index in _first_differences(group).items():
                 differences[line].add(index)
-                short[line] = _shorten(line, differences[line], limit)
-        alike = defaultdict(list)
-        for line, text in short.items():
-            alike[text].append(line)
-        groups = [group for group in alike.values() if len(group) > 1]
-    short |= {line: line for group in groups for line in group}
-    return {name: short[line] for name, line in lines.items()}
+                short_by_line[line] = _shorten(line, differences[line], limit)
+        lines_by_short_form = defaultdict(list)
+        for line, text in short_by_line.items():
+            lines_by_short_form[text].append(line)
+        groups = [group for group in lines_by_short_form.values() if len(group) > 1]
+    short_by_line |= {line: line for group in groups for line in group}
+    return {name: short_by_line[line] for name, line in line_by_name.items()}
 
 
 def _first_differences(lines: list[str]) -> dict[str, int]:
@@ -48,6 +49,7 @@ def _first_differences(lines: list[str]) -> dict[str, int]:
 
 
 def _shorten(line: str, differences: set[int], limit: int) -> str:
+    """Cut a line down to its beginning and a fragment around each index in `differences`."""
     if len(line) <= limit:
         return line
     if max(differences) < limit * 2 // 3:

@@ -75,6 +75,7 @@ def as_workbook(sheets: Iterable[ExportSheet]) -> bytes:
 
     book = Workbook(write_only=True)
     for sheet in sheets:
+        # Excel forbids these characters in a sheet's name, and limits it to 31 characters.
         _fill_worksheet(book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31]), sheet)
     return workbook_bytes(book)
 
@@ -126,6 +127,7 @@ def _protect(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> Callable[[lis
     from openpyxl.utils import get_column_letter
     from openpyxl.worksheet.protection import SheetProtection
 
+    # In `SheetProtection`, False means that an operation is not blocked.
     allowed_operations = dict.fromkeys(
         ("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False
     )

@@ -27,6 +27,7 @@ class TopicMatcher:
                 self._counts[topic].update(ngrams)
                 document_frequency.update(ngrams)
         total = sum(map(len, samples.values()))
+        # The inverse document frequency of an n-gram, indexed by the number of samples that contain it.
         weight_by_frequency = [math.log((total + 1) / max(count, 1)) for count in range(total + 1)]
         self._weights = dict(
             zip(document_frequency, map(weight_by_frequency.__getitem__, document_frequency.values()), strict=True)
@@ -42,6 +43,7 @@ class TopicMatcher:
         ngrams = _extract_ngrams(text[:_MAX_TEXT_LENGTH])
         weights = {ngram: self._weights[ngram] ** 2 for ngram in ngrams & self._weights.keys()}
         length = math.sqrt(math.fsum(weights.values()) + (len(ngrams) - len(weights)) * self._unseen_weight**2)
+        # A score is the dot product of the weighted vectors of the text and a topic.
         scores = {
             topic: math.fsum(map(mul, map(counts.__getitem__, shared), map(weights.__getitem__, shared)))
             for topic, counts in self._counts.items()
@@ -52,6 +54,7 @@ class TopicMatcher:
 
 
 def _extract_ngrams(text: str) -> set[str]:
+    """Return all sequences of two, three and four characters in the normalised text, ignoring spaces."""
     plain = "".join(fold(text).split())
     pairs = list(map(add, plain, plain[1:]))
     return {*pairs, *map(add, pairs, plain[2:]), *map(add, pairs, pairs[2:])}

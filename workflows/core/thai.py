@@ -40,7 +40,7 @@ def trimmed(text: str) -> str:
 
 
 def tidy(text: str) -> str:
-    """Repair a text with `mended`, and return it on one line with single spaces."""
+    """Repair mistyped and invisible characters, and return the text on one line with single spaces."""
     return " ".join((text if text.isascii() and text.isprintable() else mended(text)).split())
 
 

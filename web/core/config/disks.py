@@ -23,6 +23,7 @@ def kind_of_disk(path: Path) -> str:
     mount_depth = -1
     file_system = ""
     for line in lines:
+        # The fifth field is the mount point, with octal escapes. The file system's type follows " - ".
         before, _dash, after = line.partition(" - ")
         mount = Path(_OCTAL.sub(lambda match: chr(int(match[1], 8)), before.split()[4]))
         # A later mount hides earlier ones at the same path.

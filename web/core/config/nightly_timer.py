@@ -18,6 +18,7 @@ from web.core.config.disks import is_shared
 from web.core.config.system_user import own_account
 
 BACKUP: Final = "backup"
+# The `saanphaen doctor` command checks the health of an installation.
 DOCTOR: Final = "doctor"
 _COMMAND_TIMEOUT: Final = 10  # seconds; systemd answers at once
 _CRON_LINE: Final = r"^[^#\n]* {job}(?: .*)?$"

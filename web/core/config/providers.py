@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 
 from web.core.config.system_user import own_account, permission_fix_command
 
+# The values of `second_factor`: either this application or the provider asks for the second factor.
 HERE: Final = "here"
 BY_PROVIDER: Final = "provider"
 _KEY: Final = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
@@ -36,7 +37,7 @@ class Provider:
     client_secret: str = field(repr=False)
     scope: str = "openid profile email"
     match_email: bool = False  # whether a verified email address identifies a person in the staff register
-    # or BY_PROVIDER, or the sign-in methods that a token must report
+    # Who checks the second factor, or the sign-in methods (such as "mfa") that a token must report.
     second_factor: str | tuple[str, ...] = HERE
     require_auth_time: bool | None = None  # None: required, unless the provider is older than this rule
     file: Path | None = field(default=None, compare=False)  # the file that defines the provider
@@ -101,11 +102,11 @@ def _problems(key: str, table: Any) -> Iterator[str]:
         yield "needs a short name of small letters, digits and -"
     yield from (f"has no {name}" for name in _REQUIRED_KEYS if not table.get(name))
     yield from (f"knows no {name}" for name in table if name not in _VALUE_TYPES)
-    wrong = {
+    mistyped_names = {
         name for name, value in table.items() if name in _VALUE_TYPES and not isinstance(value, _VALUE_TYPES[name])
     }
-    yield from (f"has a {name} of another kind" for name in sorted(wrong))
-    if wrong:
+    yield from (f"has a {name} of another kind" for name in sorted(mistyped_names))
+    if mistyped_names:
         return
     for name in ("client_id", "client_secret"):
         if table.get(name) and _CLIENT_CREDENTIAL.fullmatch(table[name]) is None:

@@ -41,6 +41,7 @@ def note_running(settings: Settings) -> None:
             if _has_ended(path):
                 path.unlink()
         path = folder / f"{_machine()}-{os.getpid()}"
+        # The file stays hidden until it is locked and written, so that no other process takes it for an ended one.
         file = path.with_name(f".{path.name}").open("w", encoding="utf-8")
         _LOCKED_FILES.append(file)
         fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -19,6 +19,7 @@ CRON: Final = Path("/etc/cron.d/saanphaen")
 CRON_INIT_SCRIPT: Final = Path("/etc/init.d/cron")  # /etc/cron.d exists even if cron is not installed
 CRON_PROCESSES: Final = frozenset({"cron", "crond"})  # the names on Debian and on other systems
 BY_CRON: Final = "service cron start"
+# The prefix of a cron command that runs only on a machine without systemd.
 UNLESS_SYSTEMD: Final = "test -e /run/systemd/system || "
 _NAMES_SETTINGS: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
 _READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8) ignores file names with a dot
@@ -36,6 +37,7 @@ def belongs_to_installation(own_file: Path | None, text: str) -> bool:
     """Return whether a cron line or a systemd unit belongs to the installation with this settings file."""
     if own_file is None and not _NAMES_SETTINGS.search(text):
         return True
+    # Undo the escaping of "%", which is written `\%` for cron and `%%` for systemd.
     plain = re.sub(r"[\\%]%", "%", text)
     return re.search(rf"""[\s='"]{re.escape(str(own_file or MACHINE))}(?![^\s'"])""", plain) is not None
 

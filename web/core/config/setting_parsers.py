@@ -98,6 +98,7 @@ def _file_kinds(text: str) -> tuple[str, ...]:
 
 
 def _object_kinds(text: str) -> tuple[str, ...]:
+    """Parse a list of kinds of plan content, such as `target,indicator`."""
     from workflows.plans.content.objects.values import Kind
 
     known = [kind for kind in Kind if kind not in (Kind.ACTIVITY, Kind.ANNUAL_BASIS)]  # projects cover activities
@@ -163,6 +164,7 @@ def _timestamp_url(text: str) -> str:
 
 
 def _line_id(text: str) -> str:
+    """Check the ID of an official account on the LINE messaging service."""
     if text and not re.fullmatch(r"@[a-z0-9._-]{2,30}", text):
         raise ValueError("the LINE ID of an official account, such as @123abcde")
     return text
@@ -198,6 +200,7 @@ def _log_format(text: str) -> str:
     return text
 
 
+# The parser for each field of `Settings`, where the settings are explained. Other fields are plain text.
 READERS: dict[str, Callable[[str], object]] = {
     "database_patience": _seconds,
     "data_dir": Path,

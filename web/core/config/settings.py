@@ -251,7 +251,7 @@ class Settings:
     def from_env(
         cls, environment: Mapping[str, str], *, signs: bool = True, places: Mapping[str, str] | None = None
     ) -> Settings:
-        """Read and check all variables; `signs` is False for commands that sign no cookies and need no key.
+        """Read and check all variables. A command that passes `signs_cookies=False` needs no secret key.
 
         `places` gives the file and line of each variable that came from a settings file, for error messages.
 

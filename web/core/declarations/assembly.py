@@ -1,4 +1,7 @@
-"""Builds the Flask application from the declarations of its areas."""
+"""Builds the Flask application from the declarations of its areas.
+
+An area is a feature package. Its `WebArea` lists the routes, menu entries and other parts that it contributes.
+"""
 
 from __future__ import annotations
 

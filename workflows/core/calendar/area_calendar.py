@@ -1,4 +1,8 @@
-"""Defines the calendar of a unit's areas, with holidays, working hours and unannounced holidays."""
+"""Defines the calendar of a unit's areas, with holidays, working hours and unannounced holidays.
+
+A unit is a province, a cluster of provinces or an office. Its areas are the places that contain it, such as the nation
+(`TH`), a region (`NORTH`) and a province (`TH-52`). Each area can have its own holidays and hours.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ class Calendar:
     """The holidays and working hours that apply to some areas in one calendar revision."""
 
     non_working_days: DaysOff
+    # The government may still announce holidays after this date.
     announced_until: dt.date
     awaited: tuple[AwaitedDay, ...] = ()
     hours: tuple[Hours, ...] = ()

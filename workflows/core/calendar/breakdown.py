@@ -15,6 +15,7 @@ class BreakdownRow:
 
     first: dt.date
     last: dt.date
+    # Positions in the count: (1, 5) is the first to the fifth counted day.
     numbers: tuple[int, int] | None
     non_working_day: NonWorkingDay | None
 
@@ -23,6 +24,7 @@ def break_down_period(start: dt.date, due: dt.date, skipped: Sequence[NonWorking
     """Yield the rows in counting order, which is backwards if the due date is before the start."""
     step = dt.timedelta(days=1 if due >= start else -1)
     days_off = {day_off.date: day_off for day_off in skipped}
+    # A skipped start gets its own row, and the first working day after it is day 0.
     if start in days_off:
         number = -1
         day = start

@@ -1,4 +1,8 @@
-"""Adds and withdraws holidays and working hours. Each change is saved as a calendar revision."""
+"""Adds and withdraws holidays and working hours. Each change is saved as a calendar revision.
+
+An "awaited" holiday is expected, but its date is unannounced. It is stored with the range of possible dates, from
+`date` to `until`. For all other holidays, `until` is None.
+"""
 
 from __future__ import annotations
 
@@ -27,8 +31,10 @@ from workflows.core.hooks import Hook
 if TYPE_CHECKING:
     from sqlalchemy import CursorResult
 
+# The note of the first revision, which holds the holidays that ship with the product.
 SHIPPED: Final = "as shipped"
 _SEEDER: Final = "system"
+# The number is an arbitrary key that identifies this lock.
 _REVISION_LOCK: Final = text("SELECT pg_advisory_xact_lock(4921830056112)")
 
 
@@ -158,6 +164,7 @@ def settles(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
         awaited.until is not None
         and holiday.area == awaited.area
         and awaited.date <= holiday.date <= awaited.until
+        # Thai holiday names usually begin with "วัน" (day), which the match does not require.
         and awaited.name.removeprefix("วัน") in holiday.name
     )
 

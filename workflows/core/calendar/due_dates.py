@@ -1,4 +1,8 @@
-"""Resolves the due dates in diagrams, and measures delays, in the working days of a unit."""
+"""Resolves the due dates in diagrams, and measures delays, in the working days of a unit.
+
+The process engine calls these classes for the dates in BPMN diagrams. A unit is a province, a cluster of provinces or
+an office, except in `period.unit`, which is the unit of time.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,10 @@ class DueDates:
             raise ValueError(error.message) from error
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:  # noqa: ARG002
-        """Add the code of the unit whose calendar applies to a period, so that it can be recalculated."""
+        """Return a period's text with the code of the unit whose calendar applies, as in `working-days:5@TH-52`.
+
+        The code allows the due date to be recalculated later. Any other value is returned unchanged.
+        """
         period = read_period(value)
         if period is None:
             return value

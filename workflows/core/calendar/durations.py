@@ -56,6 +56,7 @@ def read_duration(typed: str, *, exact: bool = False) -> Duration | None:
     if not terms or any(unit not in UNITS for _count, unit in terms):
         return None
     lengths, kinds = zip(*(UNITS[unit] for _count, unit in terms), strict=True)
+    # Reject a repeated unit ("2 days 3 days") and working days combined with another unit.
     if len(set(lengths)) < len(terms) or (WORKING in kinds and len(terms) > 1):
         return None
     if exact and max(lengths) > UNITS["week"][0]:

@@ -1,4 +1,8 @@
-"""Finds what an installation's calendar lacks: the holidays of a newer release, and the dates not yet announced."""
+"""Finds what an installation's calendar lacks: the holidays of a newer release, and the dates not yet announced.
+
+"Shipped" holidays come with the product. An "awaited" holiday is expected, but its date is unannounced, so its row has
+the range of possible dates from `date` to `until`.
+"""
 
 from __future__ import annotations
 

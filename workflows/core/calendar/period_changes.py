@@ -1,4 +1,4 @@
-"""Calculates due dates when an order pauses, resumes or extends a period, even one that has expired."""
+"""Calculates due dates when an official order pauses, resumes or extends a period, even one that has expired."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ def days_left(due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *
     """Return how many days of a period are left after the day on which it is paused; negative when it is late.
 
     The result is in working days if the period is, and otherwise in calendar days, even for months and years. Days off
-    that only postponed the due date are not part of the period, so pass its original last day as `ends` if known.
+    that only postponed the due date are not part of the period, so pass its last day as `original_end` if known.
     """
     if unit is Unit.WORKING:
         return days_off.between(paused_on, due)

@@ -1,6 +1,6 @@
 """Parses and formats the periods used in diagrams and deadlines, such as `working-days:5` or `months:3`.
 
-A suffix, as in `working-days:5@TH-52`, names the unit whose calendar applies.
+A suffix, as in `working-days:5@TH-52`, names the organisational unit, such as a province, whose calendar applies.
 """
 
 from __future__ import annotations

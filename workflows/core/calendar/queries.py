@@ -22,6 +22,7 @@ class StoredHoliday:
     """A holiday as it is stored in the calendar."""
 
     id: int
+    # For an unannounced holiday, the first possible date. `until` is then the last one.
     date: dt.date
     until: dt.date | None
     name: str
@@ -29,6 +30,7 @@ class StoredHoliday:
     area: str
     source: str | None
     announced_on: dt.date | None
+    # The IDs of the calendar revisions that added and withdrew the holiday.
     added_in: int
     withdrawn_in: int | None
 
@@ -49,6 +51,7 @@ class Revision:
     announced_until: dt.date
     added: int
     withdrawn: int
+    # The two-person approval request that authorised the change, if any.
     request_id: int | None = None
 
 

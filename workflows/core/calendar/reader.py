@@ -133,6 +133,7 @@ def _build_calendar(content: _Content, revision: _Revision, areas: Sequence[str]
     holidays = [row for row in content.days if row.area in areas]
     return calendar_of(
         areas,
+        # Only an unannounced holiday has `until`, which is its last possible date.
         (NonWorkingDay(row.date, row.name, row.source) for row in holidays if row.until is None),
         revision.announced_until,
         (AwaitedDay(row.date, row.until, row.name) for row in holidays if row.until is not None),

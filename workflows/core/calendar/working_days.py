@@ -56,7 +56,7 @@ class DaysOff:
         return moment_of(day, self._opens_at(day) if self._opens_at is not None else OFFICE_OPENS)
 
     def awake(self, moment: dt.datetime) -> dt.datetime:
-        """Return the moment if it is between opening time and night on a working day, or else the next opening."""
+        """Postpone a moment to the next opening time, unless it is between opening and nightfall on a working day."""
         day = day_of(moment)
         if self.is_working(day) and moment < moment_of(day, NIGHT_BEGINS):
             return max(moment, self.opening(day))

@@ -1,4 +1,8 @@
-"""Draws bars from zero and progress against a target."""
+"""Draws bar charts and progress bars as SVG.
+
+Colours have the names of the page's theme: "brand" is the accent, "edge" is grey, "ink" is the colour of text and
+"surface" is the background.
+"""
 
 from __future__ import annotations
 
@@ -45,6 +49,7 @@ def bar_drawing(figure: Figure) -> Drawing:
     """Return the table of a bar chart as one drawing, for documents."""
     values = [with_unit(row.cells[0].text, row.cells[0].note) for row in figure.rows]
     value_width = min(WIDE / 3, max(map(text_width, [*values, figure.headings[1]])) + 1)
+    # Each row is (label, value, whether it is bold, the bar's SVG). The headings form the first row.
     rows = [(figure.headings[0], figure.headings[1], True, "")]
     rows += [
         (row.heading.text, value, row.highlighted, row.bar) for row, value in zip(figure.rows, values, strict=True)
@@ -80,6 +85,7 @@ def progress_figure(chart: Progress, texts: ChartTexts) -> Figure:
         )
     for name, value, dashes in ((texts.target, chart.target, None), (texts.baseline, chart.baseline, "3 2")):
         if value is not None:
+            # A mark at either end of the scale is moved inwards, so that it is not cut off.
             position = min(99.6, max(0.4, _percent_of_scale(value, low, high)))
             style = {"stroke": paint("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
             parts += [

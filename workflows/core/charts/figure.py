@@ -10,6 +10,7 @@ from typing import Final
 from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
+# The widths of a drawing in SVG units, for an ordinary column and for a narrow one.
 WIDE: Final = 640
 NARROW: Final = 330
 
@@ -67,5 +68,5 @@ def link(url: str) -> str:
 
 
 def with_unit(name: str, unit: str) -> str:
-    """Return a column heading."""
+    """Return a name followed by its unit in brackets, or the name alone if there is no unit."""
     return f"{name} ({unit})" if unit else name

@@ -21,6 +21,7 @@ from typing import Final
 
 Position = tuple[float, float]
 
+# The degrees of longitude and latitude at the edges of the grid, and the grid's width in steps.
 _WEST = 97.3438
 _EAST = 105.6369
 _NORTH = 20.4634
@@ -53,6 +54,7 @@ def has_outline(code: str) -> bool:
 @cache
 def rings(province: str) -> Sequence[Sequence[Position]]:
     """Return the corners of a province's mainland and of each of its islands."""
+    # Each polygon of the SVG path ends with "z" and consists of relative x and y steps.
     steps = ([int(step) for step in re.findall(r"-?\d+", ring)] for ring in outlines()[province].split("z") if ring)
     return [list(zip(accumulate(ring[::2]), accumulate(ring[1::2]), strict=True)) for ring in steps]
 
@@ -88,6 +90,7 @@ def is_in_province(province: str, latitude: float, longitude: float) -> bool:
 
 def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:
     """Move circles just far enough apart that they do not cover each other."""
+    # Complex numbers serve as two-dimensional vectors.
     positions = [complex(*centre) for centre in centres]
     for _round in range(_SPREAD_ITERATIONS):
         for first, second in combinations(range(len(positions)), 2):

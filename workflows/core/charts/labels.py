@@ -16,6 +16,7 @@ Box = tuple[float, float, float, float]
 
 LINE_HEIGHT: Final = 22
 _BREAKS: Final = re.compile(r"(?<= )|(?=[เแโใไ])|(?<=์)")  # after a space, or at a Thai syllable boundary
+# The widths of characters, as fractions of the font size.
 _WIDTHS: Final = {
     **dict.fromkeys(" .,:;iljเ", 0.32),
     **dict.fromkeys("0123456789", 0.6),

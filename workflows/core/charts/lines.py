@@ -1,4 +1,8 @@
-"""Draws line charts and sparklines."""
+"""Draws line charts and sparklines as SVG.
+
+A line holds either measured values or targets. A `Break` is a change in the method of measurement, across which
+measured values are not connected. Colours such as "edge" and "muted" are names from the page's theme.
+"""
 
 from __future__ import annotations
 
@@ -18,14 +22,18 @@ from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, te
 from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
+# The drawing's height, then the y coordinates of the highest tick, the lowest tick and the time axis.
 _HEIGHT = 270
 _TOP = 44
 _BOTTOM = 218
 _AXIS = 244
+# The least horizontal space before the first point and after the last one.
 _INSET: Final = 20
 _MARKER_SPACE: Final = 9
 _MANY_YEARS: Final = 4
 _MAX_LABELS: Final = 20
+# The colour and SVG dash pattern for each rank. The theme's status colours ("due" is brown, "partly" blue and
+# "declined" purple) only distinguish the lines here and imply no status.
 _STYLES: Final[Sequence[tuple[Colour, str | None]]] = (
     ("brand", None),
     ("due", "1 4"),
@@ -45,13 +53,14 @@ class _Series:
 
     line: Line
     segments: Sequence[Sequence[_PointWithValue]]
-    rank: int  # among the measured lines, or among the targets
+    rank: int  # the position among the measured lines, or among the targets; 0 is the main line
 
     @property
     def points_with_values(self) -> list[_PointWithValue]:
         return [pair for segment in self.segments for pair in segment]
 
     def stroke(self, path: str) -> str:
+        """Return an SVG path in the style of this series."""
         colour, dashes = _STYLES[self.rank]
         return element(
             "path",
@@ -65,6 +74,7 @@ class _Series:
         )
 
     def marker(self, x: float, y: float, *children: str, provisional: bool = False) -> str:
+        """Return a point's marker: a diamond for a target, or a circle that is hollow for a provisional value."""
         colour = paint(_STYLES[self.rank][0])
         fill = paint("surface") if provisional or self.line.target else colour
         style: dict[str, str | float] = {"fill": fill, "stroke": colour, "stroke_width": 1.8}
@@ -91,6 +101,7 @@ class _Scale:
         return _interpolate(self.ys, float((value - low) / (high - low)) if low != high else 0.5)
 
     def path(self, series: _Series) -> str:
+        """Return the SVG path data that connects the points of each segment."""
         subpaths: list[str] = []
         for segment in series.segments:
             coordinates = " ".join(f"{self.x(point.at):g},{self.y(value):g}" for point, value in segment)
@@ -224,6 +235,7 @@ def _draw_line_chart(
     ticks = axis_ticks([value for series in drawn_series for _point, value in series.points_with_values])
     tick_labels = tick_texts(ticks, texts)
     left = max(map(text_width, tick_labels)) + 8
+    # The first and last period labels are centred on their points, so half of each sticks out.
     overhang = [text_width(clip_text(periods[end][1], width / 3)) / 2 for end in (0, -1)]
     xs = (max(left + _INSET, overhang[0]), width - max(_INSET, overhang[1]))
     scale = _Scale(days=(periods[0][0], periods[-1][0]), values=(ticks[0], ticks[-1]), xs=xs, ys=(_BOTTOM, _TOP))
@@ -250,15 +262,16 @@ def _draw_line_chart(
 
 def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int) -> Iterator[str]:
     """Label the latest period, and earlier ones at even distances."""
+    # If monthly or quarterly data spans many years, label the same month of each year.
     same_month = [period for period in periods if period[0].month == periods[-1][0].month]
     if len({day.year for day, _label in same_month}) >= _MANY_YEARS and len(periods) > 2 * len(same_month):
         periods = same_month
     names = [(scale.x(day), clip_text(label, width / 3)) for day, label in periods]
     space = max(text_width(name) for _x, name in names) + 6
-    last = float("inf")
+    last_label_x = float("inf")
     for x, name in reversed(names):
-        if last - x >= space and text_width(name) / 2 <= min(x, width - x) + 1:
-            last = x
+        if last_label_x - x >= space and text_width(name) / 2 <= min(x, width - x) + 1:
+            last_label_x = x
             yield element("path", d=f"M{x:g} {_AXIS - 2}v6", stroke=paint("edge"))
             yield text(name, x, _AXIS + 20, "muted", text_anchor="middle", class_="chart-period")
 
@@ -284,6 +297,7 @@ def _value_labels(drawn_series: Sequence[_Series], scale: _Scale, labels: Labels
     def label(points: Sequence[_PointWithValue], index: int, *, bold: bool = False) -> str:
         point, value = points[index]
         around = [other for _point, other in points[max(0, index - 1) : index + 2]]
+        # The label goes below a local minimum, and above any other point.
         offset = 14.5 if value == min(around) < max(around) else -14.5
         x = scale.x(point.at)
         y = scale.y(value)

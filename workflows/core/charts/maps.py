@@ -1,4 +1,8 @@
-"""Draws values by province as shaded outlines, and values by district as shaded circles inside their province."""
+"""Draws values by province as shaded outlines, and values by district as shaded circles inside their province.
+
+A province has a code such as `TH-52`, and its districts have codes such as `5201`. A district's circle is placed at its
+seat, the main town. Colours such as "edge", "ink" and "surface" are names from the page's theme.
+"""
 
 from __future__ import annotations
 
@@ -20,9 +24,11 @@ _WIDTH = 360
 _COUNTRY_HEIGHT = 652
 _PROVINCE_HEIGHT = 520
 _MARGIN = 30
+# The map of the country simplifies outlines to cells of this many steps of the outlines' grid.
 _CELL = 4
 _COUNTRY_SCALE = 0.5
 _FEW_DISTRICTS: Final = 10
+# The opacity and the hatching (SVG path data) of the fill for each `Category.level`.
 _TINTS: Final = (0.2, 0.35, 0.52, 0.76, 1.0)
 _TEXTURES: Final = ("", "M2.5 3h1.2", "M0 6L6 0M-1 1L1-1M5 7L7 5", "M0 3H6M3 0V6", "")
 
@@ -48,8 +54,8 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
     headings = [texts.area, chart.unit or texts.value]
     codes = [code for code in seats() if f"TH-{code[:2]}" == chart.province] if chart.province else list(outlines())
     areas_by_code = {area.code.rpartition("-")[2] if chart.province else area.code: area for area in chart.areas}
-    absent = ", ".join(str(area.label) for code, area in areas_by_code.items() if code not in codes)
-    notes = [texts.not_drawn.format(absent)] if absent else []
+    undrawable_names = ", ".join(str(area.label) for code, area in areas_by_code.items() if code not in codes)
+    notes = [texts.not_drawn.format(undrawable_names)] if undrawable_names else []
     if not codes:
         return Figure("map", headings, rows, notes=notes)
     areas = {code: areas_by_code.get(code) or Area(code, "", None) for code in codes}
@@ -60,20 +66,22 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
         categories, areas = _classify_areas(areas, texts)
 
     prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
-    ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
+    pattern_ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
     shapes, overlay, height, district_notes = (
         _lay_out_districts(chart.province, areas) if chart.province else _lay_out_provinces(areas)
     )
     scale = 1 if chart.province else _COUNTRY_SCALE
     shaded = []
-    for code, area in sorted(areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in ids)):
+    for code, area in sorted(
+        areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in pattern_ids)
+    ):
         if area.highlighted:  # the frame lies under the area, so that a small one keeps its colour
             shaded.append(_draw_highlight_frame(shapes[code], 5 / scale))
-        shaded.append(_draw_area(area, shapes[code], ids, _area_cell(area, category_labels, texts)))
+        shaded.append(_draw_area(area, shapes[code], pattern_ids, _area_cell(area, category_labels, texts)))
     svg = canvas(
         _WIDTH,
         height,
-        element("defs", *(_fill_pattern(category, ids[category.key], 1 / scale) for category in categories)),
+        element("defs", *(_fill_pattern(category, pattern_ids[category.key], 1 / scale) for category in categories)),
         element(
             "g",
             shapes.get(chart.province, ""),
@@ -88,8 +96,8 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
         role="group",
         aria_label=chart.title,
     )
-    legend = [(_legend_symbol(category, f"{ids[category.key]}-key"), category.label) for category in categories]
-    if any(area.category not in ids for area in areas.values()):
+    legend = [(_legend_symbol(category, f"{pattern_ids[category.key]}-key"), category.label) for category in categories]
+    if any(area.category not in pattern_ids for area in areas.values()):
         legend.append(
             (swatch(_legend_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), texts.no_data)
         )
@@ -178,6 +186,7 @@ def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
         labels.avoid(x, y, radius)
     numbered: list[str] = []
     for area, (x, y) in sorted(zip(areas.values(), centres, strict=True), key=lambda pair: not pair[0].highlighted):
+        # The label omits the word "district", in Thai or in English.
         if name := re.sub(r"^อำเภอ\s*| District$", "", str(area.label)):
             dx = radius + text_width(name) / 2 + 2.5
             dy = radius + 10
@@ -190,9 +199,9 @@ def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     return _Layout(shapes, label_layer(names), height, [" ".join(numbered)] if numbered else [])
 
 
-def _draw_area(area: Area, shape: str, ids: Mapping[str, str], cell: FigureTableCell) -> str:
+def _draw_area(area: Area, shape: str, pattern_ids: Mapping[str, str], cell: FigureTableCell) -> str:
     """Return an area with its tooltip. Keyboard users follow its link from the table."""
-    pattern = ids.get(area.category)
+    pattern = pattern_ids.get(area.category)
     url = link(area.url)
     return element(
         "a" if url else "g",

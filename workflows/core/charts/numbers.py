@@ -1,4 +1,7 @@
-"""Shortens numbers for drawings, and chooses the ticks of an axis and the classes of a map."""
+"""Shortens numbers for drawings, and chooses the ticks of an axis and the classes of a map.
+
+A class is a range of values that a map shows in one shade.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ def label_text(value: Decimal, texts: ChartTexts) -> str:
         return exact
     power, pattern = _choose_scale(Decimal(value), texts)
     scaled = Decimal(value).scaleb(-power)
+    # Keep at least two decimals and three significant digits.
     shortened = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
     label = pattern.format(format_trimmed(shortened))
     is_rounded = shortened != scaled
@@ -43,11 +47,11 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     if high - low <= abs(high) / 10_000:  # the tick labels could not distinguish such close values
         low = min(low, Decimal(0))
         high = max(high, Decimal(0))
-    rough = (high - low) / _STEPS
+    rough_step = (high - low) / _STEPS
     if all(value == int(value) for value in values):
-        rough = max(rough, Decimal(1))
-    round_steps = (Decimal(factor).scaleb(rough.adjusted()) for factor in (1, 2, 5, 10))
-    step = next(candidate for candidate in round_steps if candidate >= rough)
+        rough_step = max(rough_step, Decimal(1))
+    round_steps = (Decimal(factor).scaleb(rough_step.adjusted()) for factor in (1, 2, 5, 10))
+    step = next(candidate for candidate in round_steps if candidate >= rough_step)
     first = math.floor(low / step)
     return [step * index for index in range(first, max(first + 1, math.ceil(high / step)) + 1)]
 

@@ -55,6 +55,7 @@ def standalone_svg(chart: Chart, language: str = "th") -> str:
     x = width
     top = drawing.height
     bottom = drawing.height
+    # The legend flows in rows below the drawing. A symbol and the gap after it are 34 units wide.
     for symbol, label in figure.legend:
         needed = 34 + text_width(label)
         if x + needed > width:
@@ -70,5 +71,6 @@ def standalone_svg(chart: Chart, language: str = "th") -> str:
             parts.append(text(line, 0, bottom + 17, "muted", font_size=12))
             bottom += LINE_HEIGHT
     svg = canvas(width, bottom, *parts, xmlns="http://www.w3.org/2000/svg", font_family="Sarabun")
-    # In an SVG file, Typst draws the next letter on top of SARA AM. It sets the vowel's two parts correctly.
+    # Typst, which renders the PDFs, draws the next letter on top of the Thai vowel SARA AM (U+0E33) in an SVG file. The
+    # vowel is therefore replaced by its two parts, which Typst sets correctly.
     return re.sub("([\u0e48-\u0e4b]?)\u0e33", "\u0e4d\\1\u0e32", with_print_colours(svg))

@@ -8,6 +8,7 @@ from functools import lru_cache
 from html import escape
 from typing import Final, Literal
 
+# The names of the theme's CSS colours: background, text, secondary text, rules, borders, accent, and five statuses.
 Colour = Literal["surface", "ink", "muted", "line", "edge", "brand", "due", "late", "done", "partly", "declined"]
 
 FONT_SIZE: Final = 14

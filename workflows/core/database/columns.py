@@ -15,6 +15,7 @@ from engine import UtcDateTime
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 
 Key = Annotated[int, mapped_column(BIG, primary_key=True)]
+# The ID of a row in another table.
 Ref = Annotated[int, mapped_column(BIG)]
 Txt = Annotated[str, mapped_column(Text())]
 Moment = Annotated[dt.datetime, mapped_column(UtcDateTime())]

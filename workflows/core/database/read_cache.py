@@ -1,4 +1,7 @@
-"""Lets the parts of one page share the result of a query."""
+"""Lets the parts of one page share the result of a query.
+
+A "reading" is a read-only transaction. The results are cached in its `Session.info`.
+"""
 
 from __future__ import annotations
 

@@ -65,9 +65,9 @@ def plain_register(statement: Select[*tuple[Any, ...]], owner: SQLColumnExpressi
 
 
 def mapped_register(
-    statement: Select[*tuple[Any, ...]], owner: SQLColumnExpression[Any], make: Callable[[Sequence[Any]], Row]
+    statement: Select[*tuple[Any, ...]], owner: SQLColumnExpression[Any], convert_row: Callable[[Sequence[Any]], Row]
 ) -> Register[Any, Row]:
-    """Return a register that goes through the ORM, for objects that commands also change. `make` converts a row."""
+    """Return a register that goes through the ORM, for objects that commands also change."""
     with_owner = statement.add_columns(owner.label("register_owner"))
     single_owner_query = with_owner.where(owner == bindparam("key"))
     multi_owner_query = with_owner.where(owner.in_(bindparam("keys", expanding=True)))
@@ -79,6 +79,6 @@ def mapped_register(
             rows = session.execute(single_owner_query, {"key": next(iter(keys))}, execution_options=options)
         else:
             rows = session.execute(multi_owner_query, {"keys": list(keys)}, execution_options=options)
-        return ((row[-1], make(row)) for row in rows)
+        return ((row[-1], convert_row(row)) for row in rows)
 
     return Register(load)

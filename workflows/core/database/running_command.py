@@ -1,4 +1,8 @@
-"""Tracks the change command that is being applied, for the write guards and for the records that it writes."""
+"""Tracks the change command that is being applied, for the write guards and for the records that it writes.
+
+A change command is an administrative change that can require a second person's approval, in which case it is stored as
+a change request. A write guard rejects a protected write unless a command for that action is running.
+"""
 
 from __future__ import annotations
 

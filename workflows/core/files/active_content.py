@@ -1,4 +1,7 @@
-"""Scans the parts of a document for macros, programs and external content while they are unpacked."""
+"""Scans the parts of a document for macros, programs and external content while they are unpacked.
+
+An uploaded office document is a ZIP archive, and its parts are the files in that archive.
+"""
 
 from __future__ import annotations
 
@@ -78,6 +81,7 @@ class XmlScanner:
             self._parser.Parse(chunk, False)  # noqa: FBT003 (the library's own signature)
         except expat.ExpatError as error:
             raise broken_file_error("an XML part of it is not well-formed") from error
+        # The parser buffers an unfinished token, so one huge token could fill the memory.
         if self._bytes_fed - self._parser.CurrentByteIndex > _MAX_XML_TOKEN_BYTES:
             raise oversized_file_error("an XML part of it is one endless sign")
 
@@ -137,24 +141,26 @@ class NullScanner:
         """Do nothing."""
 
 
-def choose_scanner(name: str, start: bytes, limits: Limits, check: Callable[[io.BytesIO], None]) -> PartScanner:
+def choose_scanner(
+    name: str, first_bytes: bytes, limits: Limits, check_nested_document: Callable[[io.BytesIO], None]
+) -> PartScanner:
     """Choose the scanner for a part from its name and its first bytes.
 
     Raises:
         FileRefused: The part is a program, or an image with too many pixels.
     """
-    if start.startswith(START):
-        return NestedDocumentScanner(limits, check)
-    if start.startswith(_OLE_SIGNATURE):
+    if first_bytes.startswith(START):
+        return NestedDocumentScanner(limits, check_nested_document)
+    if first_bytes.startswith(_OLE_SIGNATURE):
         return OleScanner()
     lower_name = name.lower()
     if lower_name.endswith(_XML_EXTENSIONS):
         return XmlScanner(
             next((element_check for pattern, element_check in _ELEMENT_CHECKS if pattern.search(lower_name)), None)
         )
-    if start.startswith(_PROGRAM_SIGNATURES):
+    if first_bytes.startswith(_PROGRAM_SIGNATURES):
         raise _active_content_error("program")
-    check_pixels(start, limits)
+    check_pixels(first_bytes, limits)
     return NullScanner()
 
 
@@ -171,6 +177,7 @@ def _check_encoding(_version: str, encoding: str | None, _standalone: int) -> No
 
 
 def _check_relationship(name: str, attributes: Attributes) -> None:
+    """Reject a relationship that loads external content automatically, or whose link could start a program."""
     if not name.endswith("Relationship") or attributes.get("TargetMode") != "External":
         return
     kind = attributes.get("Type", "").rpartition("/")[2]

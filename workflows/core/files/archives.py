@@ -19,6 +19,7 @@ _END_RECORD_SIGNATURE: Final = b"PK\x05\x06"
 _END_RECORD_SIZE: Final = 22
 _MAX_COMMENT_BYTES: Final = 65_535
 _LOCAL_HEADER: Final = struct.Struct("<4s5H3I2H")
+# The flag bits for encryption, strong encryption and an encrypted table of contents.
 _ENCRYPTED: Final = 0x1 | 0x40 | 0x2000
 _SLACK: Final = 4_096  # unlisted bytes allowed between entries, such as data descriptors and padding
 _METHODS: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
@@ -140,6 +141,7 @@ class Archive:
             end = self._data_offset(entry) + entry.compress_size
         if end > start_of_directory:
             raise broken_file_error("its parts do not fit into it")
+        # Each entry may be followed by a data descriptor of up to 24 bytes.
         if hidden + start_of_directory - end > _SLACK + 24 * len(self.entries):
             raise mixed_file_error()
 

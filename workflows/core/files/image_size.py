@@ -13,35 +13,39 @@ _FRAME_MARKERS: Final = frozenset(range(0xC0, 0xD0)) - {0xC4, 0xC8, 0xCC}  # JPE
 _MARKERS_WITHOUT_LENGTH: Final = frozenset({0x01, *range(0xD0, 0xD8)})
 
 
-def check_pixels(start: bytes, limits: Limits) -> None:
+def check_pixels(first_bytes: bytes, limits: Limits) -> None:
     """Reject a PNG or JPEG image with too many pixels. Other content is ignored.
 
     Raises:
         FileRefused: The image has too many pixels.
     """
-    size = size_of(start)
+    size = size_of(first_bytes)
     if size is not None and size[0] * size[1] > limits.pixels:
         raise oversized_file_error(f"a picture has {size[0]} × {size[1]} pixels")
 
 
-def size_of(start: bytes) -> tuple[int, int] | None:
+def size_of(first_bytes: bytes) -> tuple[int, int] | None:
     """Return the width and height from the first bytes of an image, or None if they are not there."""
-    if start.startswith(PNG_START):
-        return struct.unpack_from(">II", start, 16) if start[12:16] == b"IHDR" and len(start) >= 24 else None  # noqa: PLR2004 (where the header ends)
-    if start.startswith(JPEG_START):
-        return _size_of_jpeg(start)
+    if first_bytes.startswith(PNG_START):
+        return (
+            struct.unpack_from(">II", first_bytes, 16)
+            if first_bytes[12:16] == b"IHDR" and len(first_bytes) >= 24
+            else None
+        )  # noqa: PLR2004 (where the header ends)
+    if first_bytes.startswith(JPEG_START):
+        return _size_of_jpeg(first_bytes)
     return None
 
 
-def _size_of_jpeg(start: bytes) -> tuple[int, int] | None:
+def _size_of_jpeg(first_bytes: bytes) -> tuple[int, int] | None:
     offset = 2
-    while offset + 9 <= len(start) and start[offset] == 0xFF:  # noqa: PLR2004 (the prefix of every marker)
-        marker = start[offset + 1]
+    while offset + 9 <= len(first_bytes) and first_bytes[offset] == 0xFF:  # noqa: PLR2004 (the prefix of every marker)
+        marker = first_bytes[offset + 1]
         if marker in _FRAME_MARKERS:
-            height, width = struct.unpack_from(">HH", start, offset + 5)
+            height, width = struct.unpack_from(">HH", first_bytes, offset + 5)
             return width, height
         if marker == 0xFF or marker in _MARKERS_WITHOUT_LENGTH:  # noqa: PLR2004 (a padding byte)
             offset += 1 if marker == 0xFF else 2  # noqa: PLR2004
             continue
-        offset += 2 + struct.unpack_from(">H", start, offset + 2)[0]
+        offset += 2 + struct.unpack_from(">H", first_bytes, offset + 2)[0]
     return None

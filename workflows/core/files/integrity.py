@@ -53,6 +53,9 @@ def is_intact(store: FileStore, sha256: str) -> bool:
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def _expect_intact(store: FileStore, sha256: str, _state: tuple[int, ...]) -> None:
-    """Raise `FileGone` for a damaged file, so that only intact files are cached."""
+    """Raise `FileGone` for a damaged file, so that only intact files are cached.
+
+    `_state` is only part of the cache key. It makes a changed file miss the cache.
+    """
     if damage := damage_of(store, sha256):
         raise FileGone(f"Expected the stored bytes {sha256}, but they are {damage}.")

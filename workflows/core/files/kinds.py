@@ -69,7 +69,7 @@ KIND_NAMES: Final = tuple(kind.name for kind in KINDS)
 DEFAULT_KINDS: Final = ("pdf", "docx", "xlsx")
 """The file types that are accepted unless an installation configures others."""
 SEALED_PDF: Final = FileKind("sealed-pdf", PDF, (".pdf",), "PDF")
-"""A PDF that may embed data. A caller accepts it only after it has verified the seal."""
+"""A PDF that may embed data. A caller accepts it only after it has verified the PDF's digital seal."""
 PHOTOGRAPHS: Final = ("png", "jpg")
 
 

@@ -32,6 +32,7 @@ class UnpackBudget:
     """Counts the bytes and entries unpacked from one file, including its nested archives."""
 
     limits: Limits
+    # The size of the uploaded file, in bytes.
     packed: int
     unpacked: int = 0
     entries: int = 0

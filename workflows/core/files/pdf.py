@@ -13,7 +13,9 @@ from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, oversized_file_
 START: Final = b"%PDF-"
 _READ_BYTES: Final = MEGABYTE
 _MAX_DICTIONARY_BYTES: Final = 4_096  # how far an object stream's dictionary may extend on each side of its type
+# Consecutive windows of the scan share this many bytes, so that nothing is missed at their boundary.
 _OVERLAP: Final = 3 * _MAX_DICTIONARY_BYTES
+# Enough of the file's end to contain a ZIP end record with the longest possible comment.
 _TAIL: Final = 70_000
 _MAX_OBJECT_BYTES: Final = 64 * MEGABYTE  # unpacked, of all object streams together
 
@@ -28,6 +30,7 @@ def _any_of(*names: str) -> re.Pattern[bytes]:
     return re.compile("|".join(_name_pattern(name) for name in names).encode("ascii"))
 
 
+# Each entry has the error's reason code, the forbidden PDF names and a part of the error's message.
 _HARMFUL: Final = (
     ("script", _any_of("JavaScript", "SubmitForm", "ImportData"), "a PDF without scripts and forms that send"),
     ("program", _any_of("Launch", "RichMedia", "EmbeddedFile", "EmbeddedFiles", "GoToE"), "a PDF without attachments"),

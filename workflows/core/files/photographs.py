@@ -22,6 +22,7 @@ LONGEST_SIDE: Final = 1600
 _SMALL_SIDE: Final = 480
 _MAX_JPEG_PIXELS: Final = 210_000_000  # a baseline JPEG is decoded at a fraction of its size
 _HEIC: Final = re.compile(rb"....ftyp(?:hei[cxms]|hev[cx]|m[is]f1)", re.DOTALL)
+# The Exif tags of the GPS directory, the Exif directory and the time at which the photograph was taken.
 _GPS = 0x8825
 _EXIF = 0x8769
 _TAKEN = 0x9003

@@ -27,6 +27,7 @@ FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
 _PNG_CHUNKS: Final = frozenset({b"IHDR", b"PLTE", b"tRNS", b"IDAT"})
 _PNG_END: Final = b"\0\0\0\0IEND\xaeB`\x82"
 _JPEG_HEADER: Final = b"\xff\xd8\xff\xe0\0\x10JFIF\0\x01\x01\0\0\x01\0\x01\0\0"
+# The markers of the quantisation tables, the baseline frame, the Huffman tables and the scan.
 _JPEG_SEGMENTS: Final = frozenset({b"\xff\xdb", b"\xff\xc0", b"\xff\xc4", b"\xff\xda"})
 _JPEG_MARKER: Final = re.compile(rb"\xff[^\0]")
 _PLAIN_MODES: Final = frozenset({"1", "L", "P", "RGB", "RGBA"})
@@ -63,7 +64,7 @@ def media_type_of(data: bytes) -> str:
 
 
 def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> EncodedImage:
-    """Return an image as it is stored. A file that already has that form keeps its bytes, and so its hash.
+    """Convert an image for storage. A file that needs no conversion keeps its bytes, and so its hash.
 
     `edit` crops or turns the pixels as they are in the file, in place of the camera's orientation.
 
@@ -124,6 +125,7 @@ def in_srgb(image: Image) -> Image:
     from PIL import ImageCms
 
     if image.mode.startswith("I;16"):
+        # Scale 16-bit grey values to 8 bits.
         return image.convert("I").point(lambda value: value / 257).convert("L")
     if image.has_transparency_data:
         image = image.convert("RGBA")

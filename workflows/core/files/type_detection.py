@@ -61,6 +61,10 @@ def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind]
 
 
 def _detect_kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> FileKind:
+    """Detect a file's type and scan its content.
+
+    With `sealed`, a PDF is treated as digitally sealed, which allows it to embed data.
+    """
     with path.open("rb") as file:
         start = file.read(CHUNK)
         if start.startswith(PDF_START) and _is_known_as("pdf", start):

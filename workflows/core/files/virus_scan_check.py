@@ -28,6 +28,7 @@ class ScannerVerdict(StrEnum):
 
     FOUND = "found"
     NOT_LOOKED = "not_looked"  # the scanner reports that it did not scan the file
+    # the scanner missed the signature and reported the file as clean
     PASSED = "passed"
 
 

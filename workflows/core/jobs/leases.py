@@ -33,6 +33,7 @@ class Lease:
     """One claim of a job. It is lost when the job is claimed again, replaced, ended or deleted."""
 
     job_id: int
+    # The job's version counter at the time of the claim. A write succeeds only while the row still has it.
     turn: int
     attempt: int
 
@@ -43,7 +44,9 @@ class LeasedRunner(Runner):
     table: ClassVar[type[LeasedRow]]
     lease_time: ClassVar[dt.timedelta] = LEASE
     retry_on: ClassVar[tuple[type[Exception], ...]] = ()
-    on_claim: ClassVar[Mapping[str, object]] = {}  # values for the table's own columns
+    # values that a claim writes to the subclass table's own columns
+    on_claim: ClassVar[Mapping[str, object]] = {}
+    # The values that are written when a job is released for another attempt.
     on_release: ClassVar[Mapping[str, object]] = {}
 
     def __init__(self, engine: ProcessEngine) -> None:

@@ -65,7 +65,10 @@ def check_document(path: Path, media_type: str) -> DocumentCheck:
 
 
 def _extract(path: Path) -> tuple[list[str], bool]:
-    """Return the text of each page that could be extracted, and whether the extraction finished."""
+    """Return the text of each page that could be extracted, and whether the extraction finished.
+
+    A child process with CPU and memory limits parses the file, because a damaged file can make a parser hang.
+    """
     spec = find_spec("pypdf")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     script = Path(__file__).with_name("text_process.py")

@@ -11,6 +11,7 @@ from engine import mended
 from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, keyboard_form
 from workflows.core.personal_data.patterns import NAME, THREAT, patterns_of
 
+# Each Thai placeholder means "… not shown", such as "[name not shown]".
 NO_NAME: Final = "[ไม่แสดงชื่อ]"
 NO_NUMBER: Final = "[ไม่แสดงหมายเลข]"
 _PLACEHOLDERS: Final = {
@@ -23,6 +24,7 @@ _PLACEHOLDERS: Final = {
     "address": "[ไม่แสดงบ้านเลขที่]",
     NAME: NO_NAME,
 }
+# Every kind of data that a profile can detect. "line_id" is an account name in the LINE messenger.
 MARKS: Final = (*_PLACEHOLDERS, THREAT)
 # A match of the first kind is dropped if a match of the second kind ends at the same position.
 _PART_OF: Final = {"link": "email", "line_id": "email", "phone": "id_number"}
@@ -39,10 +41,12 @@ class Profile:
 
     def split_by_data_kind(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
+        # `mended` repairs the encoding of Thai text and removes invisible characters.
         cleaned = mended(text)
         position = 0
         segments: list[tuple[str, str]] = []
         for start, end, kind in self._spans(cleaned):
+            # A match starts a new segment, unless it lies within the last one or overlaps one of the same kind.
             if start >= position or (end > position and segments[-1][1] != kind):
                 segments += [(cleaned[position:start], ""), (cleaned[max(start, position) : end], kind)]
             else:

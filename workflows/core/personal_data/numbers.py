@@ -16,16 +16,18 @@ class PersonalNumberKind(StrEnum):
     PHONE = "phone"
 
 
+# A lookahead that rejects a number followed by more digits or by a unit, such as baht, people or metres.
 NO_AMOUNT: Final = r"(?!\d|,\d{3}| ?(?:บาท|ล้าน|ไร่|คน|ราย|แห่ง|คัน|ปี|วัน|เมตร|กม|กิโล|ครั้ง|หลัง|ตัว|ชั้น|ล้อ|เลน|%))"
 
 _FLAGS: Final = re.IGNORECASE | re.ASCII
 _NON_KEYBOARD_CHARACTER: Final = re.compile("[^ -~ก-๎]")
 _GAP: Final = r"[\s\-._/()*]{0,3}"
 _SHORT_GAP: Final = r"[ \-.]?"
+# A phone number that is spelled out in Thai words, beginning with "zero".
 _SPOKEN: Final = "ศูนย์(?:[ -]?(?:ศูนย์|หนึ่ง|สอง|โท|สาม|สี่|ห้า|หก|เจ็ด|แปด|เก้า)){8,9}"
 _MAY_HAVE_NUMBER: Final = re.compile(rf"\d(?:\D{{0,3}}[\do]){{5}}|{_SPOKEN}", _FLAGS)
 
-# The first group of each pattern is the number.
+# Numbers after a label: ID card, bank account, passport or telephone. The first group of each pattern is the number.
 _LABELLED: Final = tuple(
     (kind, re.compile(pattern, _FLAGS))
     for kind, pattern in (
@@ -41,6 +43,7 @@ _LABELLED: Final = tuple(
 )
 _THIRTEEN_DIGITS: Final = re.compile(rf"(?<!\d)(?=(\d(?:{_SHORT_GAP}\d){{12}})(?!\d))")
 _GROUPED_AS_ID: Final = re.compile(rf"(?<!\d)(\d{_GAP}\d{{4}}{_GAP}\d{{5}}{_GAP}\d\d{_GAP}\d)(?!\d)")
+# Thai phone numbers begin with 0 or the country code 66. People sometimes type the letter o for a zero.
 _PHONES: Final = tuple(
     re.compile(pattern, _FLAGS)
     for pattern in (
@@ -59,9 +62,11 @@ _DATE_OR_FIGURES: Final = re.compile(
     r"|(?:0|[1-9]\d*)\.\d+(?:[\s/-]+\d+\.\d+)+(?:\s+\d+)?|(?:0|[1-9]\d*)\.\d+",  # 0.25 0.30 0.35
     re.DOTALL,
 )
+# Labels of numbers that are not personal, such as project, budget, contract and procurement codes.
 _CODE_LABEL: Final = re.compile(
     r"(?:(?:รหัส|เลขที่)(?:โครงการ|งบประมาณ|กิจกรรม|ผลผลิต|สัญญา)|project (?:code|id)|e-?gp|gfmis|isbn)[ :]*\Z", _FLAGS
 )
+# The two-letter abbreviation with which the number of an official letter begins.
 _LETTER_PREFIX: Final = re.compile(r"(?:(?<![ก-๎])|(?<=ที่))[ก-ฮ]{2}\.? ?\Z")
 _LETTER_NUMBER: Final = re.compile(r"\d{4,5}(?:\.\d{1,3}){0,2} ?/ ?\d{1,5}")  # after its prefix: มท 0211.6/1234
 _INSIDE_NUMBER: Final = re.compile(r"\d[.,:/-]\Z")
@@ -80,7 +85,7 @@ def keyboard_form(text: str) -> str:
 
 
 def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, PersonalNumberKind]]:
-    """Yield the start, end and kind of each personal number in a text in `keyboard_form`. They may overlap.
+    """Yield the start, end and kind of each personal number in a result of `keyboard_form`. They may overlap.
 
     With `mistyped`, 13 plain digits count as an ID number even if the check digit is wrong.
     """
@@ -132,6 +137,7 @@ def _text_before(match: re.Match[str]) -> str:
 
 
 def _has_check_digit(number: str) -> bool:
+    """Return whether the last digit of a 13-digit Thai ID number is its correct check digit."""
     *digits, check = (int(character) for character in number if character.isdigit())
     weighted = sum(digit * weight for digit, weight in zip(digits, range(13, 1, -1), strict=True))
     return (11 - weighted % 11) % 10 == check

@@ -1,4 +1,8 @@
-"""Patterns for names, contact details and threats. They help a moderator, and cannot replace one."""
+"""Patterns for names, contact details and threats. They help a moderator, and cannot replace one.
+
+`masking` applies the ordinary patterns to texts such as citizens' opinions, and the strict ones to official text.
+`[ก-๎]` matches a Thai letter or mark. Most lookarounds exclude ordinary words that contain a title or keyword.
+"""
 
 from __future__ import annotations
 
@@ -23,19 +27,24 @@ WORD_ENDS: Final = r"(?![\u0e30-\u0e3a\u0e45-\u0e4e])"  # a following vowel or t
 _BEFORE_A_NAME: Final = (
     r"(?:(?<![ก-๎a-z.])|ชื่อ|ผม|ฉัน|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|กับ|และ|คือ|ว่า|แจ้ง|เรียน|สอบ|ถาม|เพราะ|หน้าบ้าน|ข้างบ้าน)"
 )
+# Titles such as Miss, Dr, police ranks, Mrs (นาง) and Mr (นาย).
 _TITLE: Final = (
     r"(?:นางสาว|น\.ส\.|ด\.[ชญต]\.|ดร\.|นพ\.|พญ\.|[พรส]\.ต\.[อทต]\.|นาง(?!รอง|พยาบาล|สาว|งาม|ฟ้า|รำ)"
     r"|นาย(?!ก(?:\s|$|อบ|เทศ|รัฐ|สมาคม|องค์|ฯ|[เแโใไ]|ควร|ช่วย|มา|จะ|และ)|อำเภอ|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน|ท้าย|พราน|แพทย์สา))"
 )
+# Informal forms of address: khun, uncle and aunt.
 _FAMILIAR: Final = r"(?:คุณ(?!ภาพ|ค่า|ธรรม|สมบัติ|ลักษณะ|ประโยชน์|วุฒิ|ครู|หมอ|พ่อ|แม่|ตา|ยาย|ลุง|ป้า|ผู้|งาม)|ลุง|ป้า(?![ยน]))"
+# Rejects common words and the names of offices where a personal name is expected.
 _NO_NAME: Final = (
     "(?!ขอ|อยาก|อยู่|เป็น|ควร|ไม่|และ|ที่|โทร|เบอร์|บ้าน|หมู่|ตำบล|อายุ|ครับ|ค่ะ|จะ|ได้|ช่วย|ต้อง|เสนอ|เห็น|ซึ่ง|เพราะ|เลข|ๆ|"
     f"ตำแหน่ง|โครงการ|{NO_PERSON.pattern})"
 )
+# A given name with an optional surname.
 _A_NAME: Final = (
     rf"{WORD_ENDS} ?{_NO_NAME}[ก-๎a-z]{{2}}(?:(?!ครับ|ค่ะ|อยาก|อยู่|เป็น|ที่|ไม่|และ|โทร)[ก-๎a-z]){{0,24}}"
     rf"(?: {{1,3}}(?:ณ |นามสกุล ?)?{_NO_NAME}[ก-๎a-z]{{2,30}})?"
 )
+# One Thai character of a name.
 _WORD: Final = f"{_NO_NAME}(?:(?!ติดต่อ|โทร|เบอร์|สอบถาม|ครับ|ค่ะ|ด้วย|บัตร)[ก-๎])"
 _TWO_NAMES: Final = f"{_WORD}{{2,12}} {_WORD}{{3,18}}(?![ก-๎])"
 _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group, only the group is marked
@@ -46,6 +55,7 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
         r"(?:https?://|www\.)\S+",
         r"(?<![\w.-])[\w.-]{1,80}\.(?:com|net|org|th|ly|me|ee|io|co|cc|gl|xyz|info|app|link|site|shop|vip|bet)\b(?:/\S*)?",
     ),
+    # An account name in the LINE messenger.
     "line_id": (
         (
             r"(?:(?<!ออน)(?<!ออฟ)(?<!ไทม์)ไลน์|ไอดี|\bline ?id|\bid ?line|\bline(?= ?[:=]))"
@@ -54,6 +64,7 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
         ),
         r"(?<![\w.])@(?=\d{0,9}[a-z])[\w.-]{3,30}",
     ),
+    # A vehicle's number plate.
     "plate": (
         rf"ทะเบียน(?:รถ)?[ :]{{0,3}}((?:\d ?)?[ก-ฮ]{{1,3}}[ .-]{{0,2}}\d{{1,4}}|\d\d-\d{{4}}){NO_AMOUNT}",
         (
@@ -61,10 +72,12 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
             rf"(?!25[4-9]\d|0)\d{{3,4}}(?![./]\d){NO_AMOUNT}"
         ),
     ),
+    # A house number, after its label or before a village, lane or road.
     "address": (
         rf"(?:(?:บ้าน|ห้อง|อยู่)เลขที่|ที่อยู่)[ :]{{0,3}}(\d{{1,5}}(?:/\d{{1,4}})?){NO_AMOUNT}",
         r"(?<![\d/])(\d{1,4}/(?!25\d\d)\d{1,4}) ?(?:หมู่|ม\.|ซอย|ซ\.|ถนน|ถ\.)",
     ),
+    # A name is recognised by a title, a kinship term or "my name is" before it, or an age or phone number after it.
     NAME: (
         rf"{_BEFORE_A_NAME}((?:ยาย|อุ๊ย|อุ้ย|ปู่|พ่อหลวง|แม่หลวง){WORD_ENDS}{_TWO_NAMES})",
         rf"(?<!\S)(?!ผู้|เด็ก|คน)({_TWO_NAMES}) อายุ ?\d\d(?![\d-]| ?ปีขึ้น)",
@@ -78,6 +91,7 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
         ),
         r"\b(?:my name is|mrs?\.?|ms\.?|dr\.) ([a-z]{2,20}(?: (?-i:[A-Z])[a-z]{1,25})?)",
     ),
+    # Phrases such as "will kill", "will shoot", "will burn down" and "watch yourself".
     THREAT: (
         (
             r"(?:จะ|เดี๋ยว)(?:กู)?(?:ไป|มา|ตาม|บุก|ดัก|เอาปืน|โดน){0,3}(?:ฆ่า(?!เชื้อ|แมลง|หญ้า|ยุง|เวลา|ปลา|สัตว์)|ยิง(?!แอด|โฆษณา|นก|พลุ)|"
@@ -92,6 +106,7 @@ _BEFORE_A_TITLE: Final = (
     r"(?:(?<![ก-๎a-z.])(?<!พระ |หอย |หาด )(?<!ตำบล )(?<!อำเภอ )(?<![^ก-๎.][ตอ]\. )|ชื่อ|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|แก่|กับ|"
     r"และ|คือ|แจ้ง|สอบถาม|หน้าบ้าน|ข้างบ้าน|ผู้รับผิดชอบ|ผู้ประสานงาน|เกษตรกร|แปลง|สวน|ที่ดิน|ว่าที่)"
 )
+# Endings that turn นาย (nai, Mr) and นาง (nang, Mrs) into other words, such as "employer" or "nurse".
 _WORDS_WITH_NAI: Final = (
     r"ก(?:\s|อบ|เทศ|รัฐ|สมาคม|สภา|สโมสร|องค์|อง(?:ตรี|โท|เอก)|พบ|ฯ|[เแโใไ])|อำเภอ|ด่าน|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน|ท้าย|พราน|"
     r"ทหาร|ตำรวจ|ร้อย|สิบ|เรือ(?!ง)|ตรวจ|เวร|ประกัน|ฮ้อย|แบบ|แพทย์|สัตวแพทย์"
@@ -110,6 +125,7 @@ _NAME_STARTS: Final = (
     r"(?:นาย|นาง|นางสาว)(?![ก-๎]))"
 )
 _AFTER_A_NAME: Final = "(?:(?![ก-๎])|(?=โทร|เบอร์|ซึ่ง|และ|ได้รับ|เป็น|อยู่|ที่|หมู่|ตำบล))"
+# Public offices, such as governor, district chief or mayor.
 _POSITION: Final = (
     r"(?:(?:ดำรง)?ตำแหน่ง[ :]{0,3})?(?:อดีต|รักษาการ|รอง|ผู้ช่วย){0,2}"
     r"(?:ผู้ว่า(?:ราชการ|ฯ)|ผวจ\.|ปลัด|นายอำเภอ|นายก(?:เทศมนตรี|รัฐมนตรี|องค์การ|เหล่ากาชาด|เมือง| ?อบ[จต])|รัฐมนตรี|อธิบดี|"
@@ -118,10 +134,12 @@ _POSITION: Final = (
     r"(?:(?:นายแพทย์)?สาธารณสุข|เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|พาณิชย์|อุตสาหกรรม|พัฒนาการ|วัฒนธรรม|แรงงาน|พลังงาน|"
     r"คลัง|สถิติ|ขนส่ง|ท้องถิ่น|ศึกษาธิการ|ประชาสัมพันธ์|โยธาธิการและผังเมือง|ท่องเที่ยวและกีฬา)(?:จังหวัด|อำเภอ))"
 )
+# A given name and surname. The name of an official, which is followed by a public office, does not match.
 _FULL_NAME: Final = (
     rf"{_NAME_STARTS}[ก-๎]{{2,20}} {{1,3}}(?!(?:ณ )?[ก-๎]{{2,30}}[\s,()]{{0,4}}{_POSITION})"
     rf"(?:ณ |นามสกุล ?)?{_NAME_STARTS}[ก-๎]{{2,30}}?{_AFTER_A_NAME}"
 )
+# The name of the LINE messenger, but not as part of words such as "online" or "timeline".
 _LINE: Final = r"(?:(?<!ออน|ออฟ|เบส|ซิป)(?<!ไทม์|ไกด์)ไลน์|\bline)"
 _LINE_ID: Final = r"(?!line\b|official|openchat|application)(@?[a-z][\w.-]{3,30}|@\w[\w.-]{3,30})"
 _STRICT_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {

@@ -19,7 +19,9 @@ _TEXT_PART: Final = re.compile(
     r"word/(?:document|header|footer|footnotes|endnotes|comments)\d*\.xml"
     r"|(?:word/diagrams/data|ppt/slides/slide|ppt/notesSlides/notesSlide)\d+\.xml|content\.xml|styles\.xml"
 )
+# The text that each XML element for a paragraph, line break, tab or space stands for.
 _SEPARATORS: Final = {"p": "\n", "h": "\n", "br": "\n", "line-break": "\n", "tab": " ", "s": " ", "noBreakHyphen": "-"}
+# These XML elements contain the positions and sizes of drawings, which are not text.
 _COORDINATES: Final = frozenset({"posOffset", "pctWidth", "pctHeight"})
 
 

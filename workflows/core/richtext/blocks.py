@@ -1,4 +1,9 @@
-"""The blocks of a chapter. Each new field needs a default, which is not stored, so that old content keeps its bytes."""
+"""Defines the blocks, such as paragraphs, tables and images, that make up a chapter of a plan.
+
+A live block is a table or chart that is filled from current data by running ("resolving") its query.
+
+Each new field needs a default, which is not stored, so that old content is still serialised to the same bytes.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +11,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Annotated, Final
 
+# The nesting levels of headings and list items.
 LEVELS: Final = range(9)
 MAX_ROWS: Final = 2_000
 MAX_COLUMNS: Final = 63  # the limit of Word
@@ -126,7 +132,7 @@ class Live:
     query: str
     view: str = "table"  # any other view is numbered as a figure
     parameters: tuple[Parameter, ...] = ()
-    automatic_caption: bool = False  # resolving wrote the block's caption
+    automatic_caption: bool = False  # whether the caption was generated when the block was resolved
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -140,9 +146,11 @@ class Block:
     align: Align = Align.LEFT
     number_format: NumberFormat = NumberFormat.DECIMAL
     pattern: str = ""  # such as "(%1)" or "%1.%2"; by default the item's own number and a full stop
+    # The number at which this list item restarts the count, if any.
     start: Annotated[int, range(100_000)] | None = None
     continues: bool = False  # the item counts on from the list before the blocks that interrupt it
     caption: str = ""  # without its number
+    # The attribution that is printed under a table or figure.
     source: str = ""
     table: Table | None = None
     image: Image | None = None

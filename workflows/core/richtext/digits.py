@@ -1,4 +1,4 @@
-"""Writes texts and blocks in Thai or Arabic digits. Addresses, hashes and codes keep theirs."""
+"""Writes texts and rich text blocks in Thai or Arabic digits. URLs, emails, hashes and codes stay unchanged."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ def text_in_digits(text: str, *, thai: bool) -> str:
     if not re.search("[0-9]" if thai else "[๐-๙]", text):
         return text
     parts = _VERBATIM.split(text)
+    # The odd parts are the matches, which keep their digits.
     parts[::2] = [part.translate(table) for part in parts[::2]]
     return "".join(parts)
 

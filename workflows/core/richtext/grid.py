@@ -52,6 +52,7 @@ def cell_of(content: str | Sequence[Block] = "", *, rowspan: int = 1, colspan: i
 def table_of(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widths: Sequence[int] = ()) -> Table:
     """Build a table as HTML does: each cell takes the next free column. The ids are r1, r2, … and c1, c2, …."""
     cells: dict[tuple[int, int], Cell] = {}
+    # For each column, the first row that no cell covers yet.
     free_from: dict[int, int] = {}
     for row, row_contents in enumerate(rows):
         column = 0

@@ -1,4 +1,8 @@
-"""Calculates list labels and the numbers of tables, figures and footnotes for HTML, PDF and Word."""
+"""Calculates list labels and the numbers of tables, figures and footnotes for HTML, PDF and Word.
+
+A book is a whole plan as one document. Its sections consist of blocks, such as paragraphs and tables. A live block is a
+table or chart that is generated from current data.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ class Caption(NamedTuple):
     kind: Literal["table", "figure"]
     number: int
     text: str
+    # The UID of the section and the ID of the block that has the caption.
     section: str
     block: str
 
@@ -115,7 +120,10 @@ def list_labels(blocks: Iterable[Block]) -> list[str]:
 
 
 def number_book(sections: Iterable[tuple[str, Sequence[Block]]]) -> BookNumbering:
-    """Number the footnotes, and the tables and figures that have a caption, through (uid, blocks) in book order."""
+    """Number the footnotes, tables and figures of a book. Tables and figures without a caption get no number.
+
+    `sections` gives each section's UID and blocks, in the order of the book.
+    """
     numbers = BookNumbering()
     footnotes = 0
     for uid, blocks in sections:

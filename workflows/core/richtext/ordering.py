@@ -1,4 +1,7 @@
-"""Merges two orders of blocks, rows or columns."""
+"""Merges two orders of blocks, rows or columns.
+
+`yours` and `theirs` are two users' concurrent edits of the same `base` version.
+"""
 
 from __future__ import annotations
 

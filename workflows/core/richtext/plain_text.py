@@ -1,4 +1,8 @@
-"""Writes blocks as lines with simple marks, and reads them back, for browsers that cannot run the editor."""
+"""Converts rich text blocks to plain lines and back, for browsers that cannot run the editor.
+
+A line that begins with `#`, `-` or `+` is a heading, bullet or numbered item, and repeating the character deepens its
+level. `**bold**`, `__italic__` and tags such as `[[u]]` format the text. A run is a piece of text in one format.
+"""
 
 from __future__ import annotations
 
@@ -44,20 +48,28 @@ def describe(block: Block) -> list[str]:
 
 
 def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
-    """Return the blocks of edited lines. A block that has a placeholder is kept even if that line is missing."""
-    objects = {_placeholder(base_block): base_block for base_block in base if base_block.kind not in TEXT_KINDS}
+    """Convert edited lines to blocks. `base` holds the blocks from which the lines were made.
+
+    A table, figure or section break is kept even if its placeholder line is missing.
+    """
+    blocks_by_placeholder = {
+        _placeholder(base_block): base_block for base_block in base if base_block.kind not in TEXT_KINDS
+    }
     base_hash = hashlib.sha256(" ".join(base_block.id for base_block in base).encode()).hexdigest()
+    # The most recent block of each kind and level, from which a new list item takes its number format.
     latest = {(base_block.kind, base_block.level): base_block for base_block in reversed(base)}
     blocks: dict[str, Block] = {}
-    for tag, start, end, first, last in SequenceMatcher(None, [*map(_format_block, base)], lines).get_opcodes():
+    for tag, base_start, base_end, lines_start, lines_end in SequenceMatcher(
+        None, [*map(_format_block, base)], lines
+    ).get_opcodes():
         if tag == "equal":
-            blocks.update((base_block.id, base_block) for base_block in base[start:end])
-            latest.update(((base_block.kind, base_block.level), base_block) for base_block in base[start:end])
+            blocks.update((base_block.id, base_block) for base_block in base[base_start:base_end])
+            latest.update(((base_block.kind, base_block.level), base_block) for base_block in base[base_start:base_end])
             continue
-        replaced = (base_block for base_block in base[start:end] if base_block.kind in TEXT_KINDS)
-        for index, line in enumerate(lines[first:last], first):
+        replaced = (base_block for base_block in base[base_start:base_end] if base_block.kind in TEXT_KINDS)
+        for index, line in enumerate(lines[lines_start:lines_end], lines_start):
             head, bracket, caption = line.strip().partition("]]")
-            if object_block := objects.get(head + bracket):
+            if object_block := blocks_by_placeholder.get(head + bracket):
                 is_break = object_block.kind is BlockKind.SECTION_BREAK
                 blocks[object_block.id] = (
                     object_block if is_break else replace(object_block, caption=caption.strip().replace(_BREAK, "\n"))
@@ -68,7 +80,7 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
                 ]  # the same if sent twice
                 block = _parse_line(line, next(replaced, Block(id=new_id)), latest)
                 blocks[block.id] = latest[block.kind, block.level] = block
-    blocks_by_id = {base_block.id: base_block for base_block in objects.values()} | blocks
+    blocks_by_id = {base_block.id: base_block for base_block in blocks_by_placeholder.values()} | blocks
     base_order = [base_block.id for base_block in base if base_block.id in blocks_by_id]
     return [blocks_by_id[block_id] for block_id in merged_order((), base_order, [*blocks])]
 
@@ -128,6 +140,7 @@ def _parse_tags(line: str) -> Iterator[Run]:
         if name == "link":
             formats["link"] = url
         elif name in _FORMATS:
+            # An opening tag turns the format on, and a closing tag turns it off.
             formats[_FORMATS[name]] = tag == name
         yield from [Run(footnote=text)] if tag == "note" else _parse_emphasis(text, Run(**formats))
 

@@ -1,4 +1,8 @@
-"""Merges two people's changes to one table, by row id and column id."""
+"""Merges two people's changes to one table, by row ID and column ID.
+
+This is a three-way merge: `yours` and `theirs` were both edited from `base`, and `theirs` was saved first. The content
+of a cell is a tuple of rich text blocks, such as paragraphs.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,7 @@ class TableVersion:
         # Axis 0 holds the row IDs and axis 1 the column IDs, each as an ordered set.
         self.axes = dict.fromkeys(rows), dict.fromkeys(columns)
         self.content: dict[Position, Blocks] = {}
+        # The row IDs and column IDs of each merged cell, by its first position.
         self.spans: dict[Position, tuple[list[str], list[str]]] = {}
         self.covered: dict[Position, Position] = {}  # maps to the first position of the merged cell
         for row, column, row_id, cell in iter_placed_cells(table):
@@ -75,6 +80,7 @@ class TableMerge:
         self.layout_conflicts = [
             position for position, destination in moves.items() if their_moves.get(position, destination) != destination
         ]
+        # Positions between which text has moved, in both directions. A conflict decides them together.
         self._linked: defaultdict[Position, list[Position]] = defaultdict(list)
         for source, target in (*moves.items(), *their_moves.items()):
             self._linked[source].append(target)
@@ -108,8 +114,9 @@ class TableMerge:
         for position in {*winner.content, *loser.content, *winner.spans, *loser.spans}:
             if position[0] not in rows or position[1] not in columns:
                 continue
-            is_won = position in region and (winner.has(position) or position in self._linked)
-            versions = (winner,) * 3 if is_won else (self.base, winner, loser)
+            winner_decides = position in region and (winner.has(position) or position in self._linked)
+            # Using the winner as all three versions ignores the loser's changes.
+            versions = (winner,) * 3 if winner_decides else (self.base, winner, loser)
             blocks = prefer(*(version.content.get(position, ()) for version in versions))
             height = width = 1
             if position in winner.spans or position in loser.spans:
@@ -166,6 +173,7 @@ class TableMerge:
             waiting += self._linked.get(position, ())
             for version in self._versions:
                 waiting += [version.covered.get(position, position), *product(*version.span(position))]
+            # If the winner has text in a row or column that the loser deleted, restore that whole row or column.
             for axis, axis_id in enumerate(position if position in winner.content else ()):
                 if (
                     axis_id in self.base.axes[axis]

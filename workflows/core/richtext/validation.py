@@ -1,4 +1,7 @@
-"""Checks the rules of a chapter that the types of its fields cannot express."""
+"""Checks the rules of a chapter's rich text blocks that the types of their fields cannot express.
+
+A live block is a table or chart that a query fills with current data.
+"""
 
 from __future__ import annotations
 
@@ -83,6 +86,7 @@ def _validate_table(table: Table) -> None:
 
 
 def _is_grid(rows: Sequence[Row], columns: Sequence[str]) -> bool:
+    """Return whether exactly one cell covers each position of a table."""
     free_from = [0] * len(columns)  # the first row of each column that no cell covers yet
     for index, row in enumerate(rows):
         if _unmerged_columns(row) == columns and max(free_from) == index:

@@ -1,4 +1,8 @@
-"""Keeps the search index up to date in the background."""
+"""Keeps the search index up to date in the background.
+
+Database triggers queue each changed record as a `SearchChange`, which names either one part of the record or, with an
+empty `part`, all of it. An `IndexSource` turns the records of one kind into index entries.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +74,7 @@ class Indexer(Runner):
 
 
 def row_of(source: str, entry: IndexableEntry, translate: Translate | None = None) -> EntryValues:
-    """Return the column values of an entry."""
+    """Return the column values of an entry. The searched columns are normalised with `fold`."""
     title = correct_typing(entry.title)
     text = correct_typing(entry.text)
     titles = [title]
@@ -134,10 +138,10 @@ def _save(session: Session, source: str, change_ids: list[int], changes: Changes
     if not change_ids or connection.scalar(select(func.count()).where(in_batch)) != len(change_ids):
         return  # Another worker was faster.
     connection.execute(delete(SearchChange).where(in_batch))
-    whole = {record for record, parts in changes.items() if "" in parts}
+    fully_changed_records = {record for record, parts in changes.items() if "" in parts}
     outdated = delete(SearchEntry).filter_by(source=source)
-    connection.execute(outdated.where(SearchEntry.record.in_(whole)))
-    for record in changes.keys() - whole:
+    connection.execute(outdated.where(SearchEntry.record.in_(fully_changed_records)))
+    for record in changes.keys() - fully_changed_records:
         connection.execute(outdated.where(SearchEntry.record == record, SearchEntry.part.in_(changes[record])))
     # A text that was changed or erased since it was read must not come back.
     later = select(SearchChange.record, SearchChange.part).where(SearchChange.source + "" == source)

@@ -1,4 +1,9 @@
-"""Finds index entries within the scopes that a reader may see."""
+"""Finds index entries within the scopes that a reader may see.
+
+A scope is the unit, plan or file that an entry belongs to. Its distance is its position in the reader's list of scopes,
+which begins with the most relevant. Words of three or more characters (`long_words`) can use a trigram index, which in
+SQLite is an FTS5 table. Shorter words need a scan.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +34,9 @@ from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchCh
 from workflows.core.search.terms import ACRONYMS, TRIGRAM, Rank, SearchTerms
 
 MAX_RESULTS: Final = 200
+# The number of scopes that are scanned before the trigram index is used.
 NEAR_SCOPES: Final = 10
+# A search with at most this many matches in the whole index is rare, and its entries are read by ID.
 _MAX_RARE: Final = 500
 _Hits = Select[str, str, int, int, str]
 _HITS: Final = select(SearchEntry.title_words, SearchEntry.scope, SearchEntry.id, SearchEntry.record, SearchEntry.kind)

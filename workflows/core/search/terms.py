@@ -24,8 +24,10 @@ _REPEATED_MARK: Final = re.compile("([\u0e31\u0e34-\u0e3a\u0e47-\u0e4c])\\1+")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f\ud800-\udfff]")
 _SHORT_ENGLISH: Final = re.compile("[a-z]{2,4}")
 _WRAPPERS: Final = "\"'“”‘’«»()[]*%,;:?!"
+# The characters on the same keys of the English layout and of Kedmanee, the standard Thai layout.
 _QWERTY: Final = "1234567890-=qwertyuiop[]\\asdfghjkl;'zxcvbnm,./@#$%^&*()_+QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>?"
 _KEDMANEE: Final = 'ๅ/-ภถุึคตจขชๆไำพะัีรนยบลฃฟหกดเ้่าสวงผปแอิืทมใฝ๑๒๓๔ู฿๕๖๗๘๙๐"ฎฑธํ๊ณฯญฐ,ฤฆฏโฌ็๋ษศซ.()ฉฮฺ์?ฒฬฦ'
+# Sequences that occur in neither Thai nor English, such as a vowel mark without a consonant.
 _IMPOSSIBLE: Final = re.compile(r"(?:^|[\sเ-ไ])[\u0e30-\u0e3a\u0e47-\u0e4e]|[a-z][A-Z]|[;=\[\]]|[a-z][\d,]+[a-z]")
 _TO_THAI: Final = str.maketrans(_QWERTY, _KEDMANEE)
 _TO_LATIN: Final = str.maketrans(_KEDMANEE, _QWERTY)
@@ -62,6 +64,7 @@ def in_other_layout(text: str) -> str:
 
 
 def _word_start(word: str) -> re.Pattern[str]:
+    """Return a pattern that matches at the start of an English word. An acronym must be the whole word."""
     end = "(?![a-z])" if word in ACRONYMS else ""
     return re.compile(f"{word}(?<![a-z]{word}){end}")
 
@@ -82,7 +85,7 @@ class SearchTerms:
 
     @property
     def text(self) -> str:
-        """The words as a readable text."""
+        """The words as a readable text. `mended` rejoins the Thai vowels that normalising has split."""
         return mended(" ".join(self.words))
 
     @property
