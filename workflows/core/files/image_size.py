@@ -27,11 +27,8 @@ def check_pixels(first_bytes: bytes, limits: Limits) -> None:
 def size_of(first_bytes: bytes) -> tuple[int, int] | None:
     """Return the width and height from the first bytes of an image, or None if they are not there."""
     if first_bytes.startswith(PNG_START):
-        return (
-            struct.unpack_from(">II", first_bytes, 16)
-            if first_bytes[12:16] == b"IHDR" and len(first_bytes) >= 24
-            else None
-        )  # noqa: PLR2004 (where the header ends)
+        has_header = first_bytes[12:16] == b"IHDR" and len(first_bytes) >= 24  # noqa: PLR2004 (where the header ends)
+        return struct.unpack_from(">II", first_bytes, 16) if has_header else None
     if first_bytes.startswith(JPEG_START):
         return _size_of_jpeg(first_bytes)
     return None

@@ -75,9 +75,8 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
                     object_block if is_break else replace(object_block, caption=caption.strip().replace(_BREAK, "\n"))
                 )
             elif line.strip():
-                new_id = hashlib.sha256(f"{base_hash} {index} {line}".encode()).hexdigest()[
-                    :12
-                ]  # the same if sent twice
+                # The ID is derived from the content, so that a form that is sent twice gives the same ID.
+                new_id = hashlib.sha256(f"{base_hash} {index} {line}".encode()).hexdigest()[:12]
                 block = _parse_line(line, next(replaced, Block(id=new_id)), latest)
                 blocks[block.id] = latest[block.kind, block.level] = block
     blocks_by_id = {base_block.id: base_block for base_block in blocks_by_placeholder.values()} | blocks
