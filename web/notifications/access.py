@@ -1,4 +1,8 @@
-"""The rows of the access table for the notification routes."""
+"""The rows of the access table for the notification routes.
+
+Each route has "lines". A line names a kind of record, the users who may reach it, and the response that others get.
+`trace` describes what a GET request records.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Manages a person's webhook, LINE account, browser push subscriptions and calendar feed URL."""
+"""Manages a person's webhook, LINE account, browser push subscriptions and calendar feed URL.
+
+Each is stored as an `Address`, which is found by a hash (`lookup`). LINE is a messaging service. `OneTimeValues` holds
+what the settings page shows only once, such as a new secret. The flash style "due" marks a warning.
+"""
 
 from __future__ import annotations
 

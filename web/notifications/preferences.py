@@ -87,6 +87,7 @@ class OneTimeValues:
 class MuteInput:
     """The input of the form that mutes a plan."""
 
+    # The business key of the plan or cycle.
     about: str = ""
     reason: str = ""
     days: int = 14
@@ -107,6 +108,7 @@ def save() -> Response:
     """Save the preferences. Settings that the page does not offer stay unchanged."""
     person = current_user.person_id
     form = request.form
+    # Each ticked box has the value `<kind>:<channel>`.
     ticked = set(form.getlist("tell"))
     kinds = _own_kinds()
 

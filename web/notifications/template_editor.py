@@ -177,7 +177,10 @@ def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | Non
 
 @converts("message_texts.save")
 def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeMessageText:
-    """Find the template by the title and the old text in the summary, because the form names neither."""
+    """Convert a form that an earlier release stored for approval into its command.
+
+    The form names neither the template nor its language, so they are found by the title and old text in the summary.
+    """
     title, _label, texts = stored_form.summary.split("\n", 2)
     names: set[str] = set()
     for locale in LANGUAGES:

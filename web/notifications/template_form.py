@@ -33,6 +33,7 @@ class TemplateForm(EditForm[StoredTemplate]):
     subject = Text(_l("Subject"), limit=LONGEST_SUBJECT, required=False, one_of=True)
     body = LongText(_l("Text"), limit=LONGEST_BODY, required=False, one_of=True, height=14)
     reason = Text(_l("Reason"), limit=500, required=False, one_of=True, stored=False)
+    # The button that was pressed: "preview", "shipped" to restore the default, or otherwise save.
     act = Parameter(str)
     seen = LegacyRevision()
 

@@ -1,4 +1,9 @@
-"""The notification bell, the list of a person's notifications by day, and the links from them."""
+"""The notification bell, the list of a person's notifications by day, and the links from them.
+
+Where a notification leads depends on its stored "facts", whose keys `MessageKind` documents. The fact `group` is the
+position in which the person was notified. A user works in one position at a time (their capacity), and may have to
+switch before they can open the target.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +69,7 @@ def index() -> str:
             (day, list(of_day))
             for day, of_day in groupby(descriptions, lambda description: bangkok_date(description.at))
         ]
+        # `elsewhere` names a message that the user can open only in another capacity, so the page offers to switch.
         elsewhere_id = int_cursor("elsewhere")
         elsewhere = _own_message(read, elsewhere_id) if elsewhere_id else None
         return render_template(
@@ -154,7 +160,7 @@ def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
     if message.kind in PROCESS_MESSAGE_KINDS and (
         may_see or ("act" in facts and not administers(current_user.all_groups))
     ):
-        # Heads make requests there.
+        # A head who is no administrator sees their requests on their office's page.
         return _approval_url(facts) if may_see else url_for("staffing.offices")
     if not is_owner(message):
         return _subject_url(message)
@@ -206,6 +212,7 @@ def _subject_url(message: NotificationMessage) -> str:
             return url_for("tasks.show", task_id=task)
         subject = _subjects(read, [message]).get(_business_key(message))
     url = subject.url if subject is not None else ""
+    # Only reminders about a deadline have the fact "clock".
     if not url and "clock" in message.facts and _may_see_task(message):
         url = url_for("deadlines.index")  # a superior can remind the owner there
     return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url

@@ -1,4 +1,4 @@
-"""The pages about accounts and staff that the search offers."""
+"""The pages about accounts and staff that the search offers, each with extra keywords in English and Thai."""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Notifies position holders and their substitutes when an acting order is issued, ended or changed."""
+"""Notifies position holders and their substitutes when an acting order is issued, ended or changed.
+
+A notification stores "facts", from which its text is rendered later; `MessageKind` documents their keys. "as" is why
+the person is notified, "how" is the kind of order, and "own" marks the substitute's copy. "lost" means that the period
+was cut short because the substitute's own appointment ends.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Groups new tasks that arrive close together into one message in the unread count, the list and emails."""
+"""Groups new tasks that arrive close together into one message in the unread count, the list and emails.
+
+A person's notifications form a group if they have the same `gathered_at`, which is the group's start time.
+"""
 
 from __future__ import annotations
 

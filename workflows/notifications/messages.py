@@ -1,4 +1,8 @@
-"""Stores notifications without duplicates, queues a delivery for each external channel, and lists and marks them."""
+"""Stores notifications without duplicates, queues a delivery for each external channel, and lists and marks them.
+
+A notification holds "facts", from which its text is rendered in the reader's language. New tasks that arrive close
+together share a `gathered_at` time, and count as one group.
+"""
 
 from __future__ import annotations
 
@@ -253,7 +257,7 @@ def _new_task_columns(notice: Notice, open_groups: Mapping[str, dt.datetime], no
     """Return the columns that link a new-task notification to its task and its group."""
     if notice.kind is not MessageKind.NEW_TASK:
         return {"task_id": None, "gathered_at": None}
-    # A group would hide the reason.
+    # Returned or rejected work is shown separately, because a group would hide the reason.
     is_ungrouped = notice.facts.get("how") in {NewTaskCause.RETURNED, NewTaskCause.REJECTED}
     since = None if is_ungrouped else open_groups.get(notice.person_id, now)
     return {"task_id": int(str(notice.facts["task_id"])), "gathered_at": since}

@@ -76,7 +76,7 @@ class Delivery(Base):
     parcel: Mapped[Ref | None] = mapped_column(index=True)  # the ID of the first row sent in the same message
     packed_at: Mapped[Moment | None]
     sent_at: Mapped[Moment | None]
-    trouble: Mapped[Txt]  # the last failure (see `trouble_of`), or empty
+    trouble: Mapped[Txt]  # the last failure (see `encode_failure` in delivery/log.py), or empty
     texts: Mapped[Txt]  # the name and version of the template that was used
     again_of: Mapped[Ref | None]  # the parcel that this delivery resends
     asked_by: Mapped[Txt | None]  # the administrator who requested the resend
@@ -147,5 +147,6 @@ class MessageTemplateVersion(Base, FromRequest):
     body: Mapped[Txt]  # an empty body restores the shipped template
     saved_at: Mapped[Moment]
     saved_by: Mapped[Txt]
+    # the position in which the author was working
     capacity: Mapped[Txt]
     reason: Mapped[Txt]

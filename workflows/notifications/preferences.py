@@ -66,7 +66,7 @@ class NotificationPreferences:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RecipientSettings:
-    """A person's available channels (`open`), their preferences and their muted plans."""
+    """A person's available channels, their preferences and their muted plans."""
 
     open: frozenset[Channel]
     preferences: NotificationPreferences

@@ -70,6 +70,7 @@ class ChangeMessageText(ChangeCommand[None]):
         )
 
     def _in_force(self, session: Session, names: Sequence[str]) -> tuple[CodedValue, CodedValue]:
+        """Return the subject and body of the first saved template among `names`, or else the shipped ones."""
         for name in names:
             if (saved := newest_wording(session, name, self.language)) is not None and saved.body:
                 return text(saved.subject), text(saved.body)

@@ -12,9 +12,11 @@ NEW_TASKS: Final = "new_tasks"
 LANGUAGES: Final = ("th", "en")
 LONGEST_SUBJECT: Final = 200
 LONGEST_BODY: Final = 5_000
+# The placeholders that may appear within a line.
 INLINE_NAMES: Final = frozenset(
     {"person", "sentence", "task", "about", "unit", "due", "why", "count", "date", "account", "way_in", "until"}
 )
+# The placeholders that must have a line of the body to themselves.
 BLOCK_NAMES: Final = frozenset({"facts", "messages", "link"})
 PLACEHOLDER: Final = re.compile(r"\{\{\s*([^{}]*?)\s*\}\}")
 BLOCK_LINE: Final = re.compile(r"\s*\{\{\s*(\w+)\s*\}\}\s*")

@@ -11,6 +11,7 @@ from web.notifications.delivery.transports import Mail, Transport
 from web.notifications.delivery.web_push import Push
 from workflows.notifications.channels import Channel
 
+# For each channel, the test whether it is configured, and the factory of its transport.
 _READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {
     Channel.EMAIL: (lambda settings: bool(settings.smtp_url), Mail),
     Channel.WEBHOOK: (lambda settings: bool(settings.webhook_hosts), Webhook),

@@ -69,6 +69,7 @@ class Webhook:
         try:
             secret = self._sealer.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
         except SealBroken as error:
+            # The secret was encrypted with a key that the installation no longer has.
             raise Refused("other_key") from error
         headers = {
             "Content-Type": "application/json; charset=utf-8",
@@ -109,6 +110,7 @@ class LineTransport:
             if error.reason in {QUOTA_EXHAUSTED, "receiver_refused", "redirected"}:
                 raise Refused(error.reason, final=True) from error
             # Any other failure affects every recipient, so the whole channel waits.
+            # `over_letter` marks a failure during the sending of this message, which counts as an attempt.
             raise Unreachable(error.reason, over_letter=error.reason in {"no_answer", "message_refused"}) from error
 
 

@@ -123,6 +123,7 @@ class Courier(Runner):
             self._failures[channel] += 1
             failure_code = encode_failure(str(error), error.answer)
             pause = self._pause(channel)
+            # The failure happened while this message was being sent, so it counts as an attempt.
             if current is not None and error.over_letter:
                 with self._engine.unit_of_work() as uow:
                     record_delivery_failure(uow.session, current, failure_code, now=uow.now)
@@ -168,6 +169,7 @@ class Courier(Runner):
                     ended.append((parcel, "link_over" if targets else "no_address"))
                     continue
                 try:
+                    # Only account emails have `enclosed` content: their encrypted link.
                     render = render_account_email if parcel.enclosed else render_parcel
                     ready.append((parcel, render(read, parcel), targets))
                 except SealBroken:

@@ -1,4 +1,7 @@
-"""Renders emails with a link to the recipient's own account: invitations and password resets."""
+"""Renders emails with a link to the recipient's own account: invitations and password resets.
+
+A `Parcel` is the queued message, and its `enclosed` field holds the encrypted link.
+"""
 
 from __future__ import annotations
 
@@ -42,8 +45,8 @@ def render_account_email(read: Reading, parcel: Parcel) -> RenderedMessage:
     url = current_cipher().unseal(parcel.enclosed, purpose=encryption_purpose(parcel.person))
     with force_locale(parcel.language):
         login_user(recipient_as_user(read, parcel))
-        text = find_template(read, [str(parcel.messages[0].kind)], parcel.language)
-        return fill_account_template(read, parcel, text, url=url)
+        template = find_template(read, [str(parcel.messages[0].kind)], parcel.language)
+        return fill_account_template(read, parcel, template, url=url)
 
 
 def fill_account_template(read: Reading, parcel: Parcel, text: MessageTemplate, *, url: str) -> RenderedMessage:

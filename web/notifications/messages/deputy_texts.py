@@ -1,4 +1,8 @@
-"""Adds people's names to messages, and words the messages about acting orders and account changes."""
+"""Adds people's names to messages, and words the messages about acting orders and account changes.
+
+A notification stores "facts", from which its text is built; `MessageKind` documents their keys. `ACTED_FOR` is the kind
+for acting orders, and `WAY_IN` the kind for account changes.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +50,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),
 }
+# The facts that hold a Thai name which may have a translation.
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(
     {
@@ -96,7 +101,7 @@ def _with_translations(message: NotificationMessage) -> NotificationMessage:
 
 
 def _with_masked_reason(read: Reading, message: NotificationMessage) -> NotificationMessage:
-    """Mask the reason in a message if the recipient's position is a partner of the plan."""
+    """Mask the reason in a message if the recipient is a partner organisation with limited access to the plan."""
     key, position, reason = (str(message.facts.get(name) or "") for name in ("business_key", "group", "reason"))
     mask = partner_mask_for(read, key, position) if reason and position else None
     return replace(message, facts={**message.facts, "reason": mask.mask_text(reason)}) if mask else message
@@ -169,6 +174,7 @@ def _describe_period(start: dt.datetime | None, end: dt.datetime | None) -> str:
 def describe_substitution(facts: Mapping[str, object], _unit: str) -> str:
     """Describe who acts in a position, in which capacity, for which period and under which order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
+    # "lost" says whether the period was cut short by the end of the substitute's own appointment, or was restored.
     if "absence" in facts and start is not None and end is not None:
         substitute = str(facts.get("person_name") or "–")
         if "away" in facts:

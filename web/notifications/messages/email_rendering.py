@@ -1,6 +1,7 @@
 """Renders a message or a digest as an email in its recipient's language, in plain text and in HTML.
 
-An email consists of items, and several items are laid out as a list.
+A `Parcel` holds the notifications that are sent as one email. Each becomes an item, and several items are laid out as a
+list. A notification's "facts" are the stored data from which its text is built.
 """
 
 from __future__ import annotations
@@ -47,7 +48,7 @@ MAX_LIST_LINES: Final = 100
 
 @dataclass(frozen=True, slots=True)
 class EmailItem:
-    """One notification in an email, with its text (`said`), its link and its facts as labelled pairs."""
+    """One notification in an email, with its text, its link and its facts as labelled pairs."""
 
     message: NotificationMessage
     said: NotificationView
@@ -106,7 +107,7 @@ class RenderedMessage:
     version: str  # The version of the template.
     facts: Sequence[tuple[str, str]] = ()  # the rows of the `facts` block
     lines: Sequence[EmailListLine] = ()  # The items as a list. Empty for a single message.
-    and_more: str = "+{count}"  # This and `read_on` are the translated endings for truncated text.
+    and_more: str = "+{count}"  # The translated endings for a truncated list and for a truncated text.
     read_on: str = ""
 
     def details(self, limit: int) -> str:
@@ -150,7 +151,7 @@ def render_with_template(
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
     subjects = subjects or composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
-    # A task may match two levels.
+    # A task can have reminders from two escalation levels, of which only the newest is shown.
     newest = {deduplication_key(message): message for message in with_names(read, parcel.messages)}
     items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
     layout = _template_names(parcel)[-1]

@@ -1,4 +1,8 @@
-"""The texts of notifications about opinions, comments, plan parts, offers, datasets and removed tasks."""
+"""The texts of notifications about opinions, comments, plan parts, offers, datasets and removed tasks.
+
+Each function builds its text from a notification's stored "facts", whose keys `MessageKind` documents. An opinion is a
+comment from a consultation, and an offer is a project that a province proposes for its cluster's plan.
+"""
 
 from __future__ import annotations
 
@@ -54,11 +58,11 @@ def describe_answered_opinions(facts: Mapping[str, object], unit: str) -> str:
 
 def describe_waiting_opinions(facts: Mapping[str, object], _unit: str) -> str:
     """Describe how many opinions need the recipient's attention, without quoting any of them."""
-    if lost := number(facts, "lost"):
+    if unkept_promise_count := number(facts, "lost"):
         return str(
             _(
                 "The plan cannot continue until you explain why promised changes were not kept. Topics: %(count)s",
-                count=f"{lost:,}",
+                count=f"{unkept_promise_count:,}",
             )
         )
     if threats := number(facts, "threats"):

@@ -1,4 +1,9 @@
-"""The texts for decisions on plans: the result, its reason and the recipient's next step."""
+"""The texts for decisions on plans: the result, its reason and the recipient's next step.
+
+They are built from a notification's stored "facts". `body` is the committee or official who decided, and `word` its own
+label for the outcome. `check` names an added review step that returned the plan, and `signed` a task that was done in
+the recipient's name. `beside` is the advice for a unit with a related plan, and `named` holds the first few remarks.
+"""
 
 from __future__ import annotations
 

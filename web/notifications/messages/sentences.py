@@ -1,4 +1,9 @@
-"""Builds the text of a notification from its kind and facts, in the language of the page."""
+"""Builds the text of a notification from its kind and facts, in the language of the page.
+
+The facts are the data stored with a notification, and `MessageKind` documents their keys. For approvals, the key that
+is present says what is to be approved: `confirmation` for a paper record, `api` for data from another system, `act` for
+a change of rules or rights, and `request` for a repair.
+"""
 
 from __future__ import annotations
 
@@ -181,6 +186,7 @@ def _describe_reminder(message: NotificationMessage, today: dt.date | None) -> s
     is_fresh = today in {None, created_on}
     if due is not None and bangkok_date(due) == created_on and is_fresh:
         return str(_("“%(task)s” is due today, %(date)s.", task=_text(facts, "name"), date=_date(facts)))
+    # Without that count, use the escalation level ("rung"), which is a distance from the due day in working days.
     days = _number(facts, "working_days_left") if "working_days_left" in facts else abs(_number(facts, "rung"))
     if not days or not is_fresh:
         return str(_("“%(task)s” is due on %(date)s.", task=_text(facts, "name"), date=_date(facts)))
@@ -365,6 +371,7 @@ def _unassignable_task(facts: Mapping[str, object], _unit: str) -> str:
 def _incident(facts: Mapping[str, object], _unit: str) -> str:
     if "line_quota" in facts:
         return str(LINE_QUOTA_ADVICE)
+    # A submitted edition is frozen ("sealed") with a hash, which its content no longer matches.
     if "seal" in facts:
         broken = _(
             "The content of edition %(number)s is no longer the one that was sealed, so nobody can sign it. "

@@ -55,7 +55,7 @@ class MessageTemplate:
 
 @dataclass(frozen=True, slots=True)
 class TemplatePart:
-    """Either a paragraph of text (`words`) or the name of a block placeholder."""
+    """Either a paragraph of text or the name of a block placeholder."""
 
     words: str = ""
     block: str = ""

@@ -41,6 +41,7 @@ NOT_INVITED: Final = "none"
 class OfficeFields(Form):
     """The kind and the names of an office."""
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
 
     kind = Choice(
@@ -138,6 +139,8 @@ class ClosingForm(_OfficeEditForm):
     @cached_property
     @override
     def _sent_versions(self) -> dict[str, str]:
+        # A page from an earlier release sends the displayed `closed_at`. It serves as the version of the record's state
+        # ("*").
         displayed_values = shown_values_of(request.form)
         return (
             {"*": digest(displayed_values["closed_at"])} if "closed_at" in displayed_values else super()._sent_versions

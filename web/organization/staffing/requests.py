@@ -25,6 +25,7 @@ from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.models import ActingOrder, PositionAppointment
 
+# The inputs of forms stored by earlier releases that name a person or position, and those that name a term.
 _SUBJECT_INPUTS: Final = ("v:person", "v:same", "v:position")
 _TERM_INPUTS: Final = ("which", "after", "v:holding")
 

@@ -1,6 +1,8 @@
 """The pages that show who holds an office's positions, and on which administrators and heads change that.
 
-The page of a position also lists what others have done in it under acting orders or as substitutes.
+The page of a position also lists what others have done in it under acting orders or as substitutes. Its forms post to
+one URL. Their `act` field names the form, and `which` names the term to end: `holding:<id>` for an appointment, or
+`order:<id>` for an acting order.
 """
 
 from __future__ import annotations

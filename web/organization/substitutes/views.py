@@ -57,7 +57,9 @@ class Eligibility(StrEnum):
     """Whether somebody of one role may act for another."""
 
     NOT = "not"
+    # Eligible as a member of the same office.
     OFFICE = "office"
+    # Eligible only if the office itself has nobody available.
     ABOVE = "above"
 
 
@@ -91,6 +93,7 @@ class SubstitutionRuleView:
 class RuleForm(EditForm[SubstitutionRuleView]):
     """Saves a new rule for a role, with one choice for each role that could act for it."""
 
+    # Inputs are named `v:<field>`, like those of task forms.
     name_prefix = "v:"
     merges = False
 

@@ -1,6 +1,8 @@
 """Postpones deliveries and combines them into parcels, each of which is sent as one message.
 
-A parcel holds either a morning digest or a person's recent new tasks.
+A delivery is one notification on one channel. A parcel holds either a morning digest or a person's recent new tasks,
+and has the ID of its first delivery. A resent delivery has `again_of` set, and `asked_by` if an administrator requested
+it. The `trouble` column says why a delivery failed or was dropped.
 """
 
 from __future__ import annotations

@@ -1,5 +1,9 @@
 """Leases queued deliveries to one sender at a time, and records the results.
 
+A delivery is one notification on one channel, and a parcel is the deliveries that are sent as one message. Of a
+delivery's columns, `trouble` is the failure code, `enclosed` is encrypted content, and `texts` names the template that
+was used. `again_of` marks a resend, and `asked_by` the administrator who requested it.
+
 This module does no network I/O. `lease_due_parcels` packs and leases parcels in a short transaction, the sender works
 outside any transaction, and `mark_sent` or `record_delivery_failure` records the result in a new one. If a sender
 crashes, another takes over when the lease expires. A parcel keeps its key, so that the receiving service can detect a

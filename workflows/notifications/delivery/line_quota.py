@@ -1,4 +1,7 @@
-"""When LINE's monthly quota is used up, messages take another channel and the administrators are notified."""
+"""Sends messages on another channel and notifies administrators when LINE's monthly quota is used up.
+
+LINE is a messaging service. A parcel is the set of deliveries that are sent to one person as one message.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The delivery log, in which administrators search and count deliveries and resend them."""
+"""The delivery log, in which administrators search and count deliveries and resend them.
+
+A delivery is one notification on one channel, and a parcel is the deliveries that were sent as one message. The
+`trouble` column holds the last failure. A notification's facts are the data from which its text is rendered.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Notifies the person who started a case when someone else returns it, and when it ends."""
+"""Notifies the person who started a case when someone else returns it, and when it ends.
+
+A case is an instance of a custom process. Stored kinds and keys call it a "matter". `events` are rows of
+`QueuedTaskEvent`.
+"""
 
 from __future__ import annotations
 

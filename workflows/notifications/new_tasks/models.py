@@ -50,4 +50,5 @@ class QueuedTaskEvent(Base):
     at: Mapped[Moment]
     actor: Mapped[Txt]  # the person who caused the event, who is not notified of it
     detail: Mapped[Txt]  # mostly the reason that was given
+    # when a deferred event is due; None if it is processed at once
     later_at: Mapped[Moment | None]

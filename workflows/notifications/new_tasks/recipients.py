@@ -1,4 +1,9 @@
-"""Decides who is notified about a batch of task events, based on who is responsible for each task now."""
+"""Decides who is notified about a batch of task events, based on who is responsible for each task now.
+
+The events are rows of `QueuedTaskEvent`. Of their kinds, `TAKEN` means claimed, `OVER` completed, and `LOST` withdrawn
+or taken from the assignee. `GOES_ON` is a task that continues an earlier one after a repair. `LED_TO` is the delayed
+event for a task that the user's own action opened. A case is an instance of a custom process.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +51,7 @@ SUPERSEDED: Final = "told_anew"
 
 _NOTIFICATION: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
+# The events that give nobody a new task.
 _SILENT: Final = frozenset({TaskEventKind.TAKEN, TaskEventKind.OVER, TaskEventKind.LOST, TaskEventKind.SENT_BACK})
 _DONE_OR_UNDONE: Final = frozenset({TaskEventKind.OVER, TaskEventKind.SENT_BACK, TaskEventKind.REOPENED})
 _TO_A_PERSON: Final = frozenset({TaskEventKind.TAKEN, TaskEventKind.HANDED_OVER, TaskEventKind.LED_TO})
@@ -82,7 +88,7 @@ class TaskEventBatch:
         self.deferred_events: list[dict[str, object]] = []
         """The event rows for people who are to be notified later."""
 
-    def send_notifications(self, returns: ReturnReasonFinder | None) -> None:
+    def send_notifications(self, find_return_reasons: ReturnReasonFinder | None) -> None:
         """Notify the people who are now responsible, and withdraw notifications that no longer apply."""
         earlier_task_ids = [
             event.detail
@@ -91,8 +97,8 @@ class TaskEventBatch:
             if event.kind == TaskEventKind.GOES_ON
         ]
         tasks = self._tasks = self._uow.tasks.named([*map(str, self._events_by_task), *earlier_task_ids])
-        if returns is not None:
-            self._load_return_reasons(returns)
+        if find_return_reasons is not None:
+            self._load_return_reasons(find_return_reasons)
         groups = {group for task in tasks.values() for group in task.candidate_groups}
         positions = CachedPositions(self._positions, self._uow.session, self._uow.now, groups)
         if reassigned_ids := [
@@ -138,10 +144,10 @@ class TaskEventBatch:
         notify_if_accounts_closed(self._uow.session, waiting, self._uow.now)
         notify_unsignable_tasks(self._uow, [task for task, _people in waiting])
 
-    def _load_return_reasons(self, returns: ReturnReasonFinder) -> None:
+    def _load_return_reasons(self, find_return_reasons: ReturnReasonFinder) -> None:
         """Add the reasons for work that was sent back under an outcome other than "return"."""
         last_events = {str(event.task_id): event for event in self._all_events if event.kind in _DONE_OR_UNDONE}
-        for task, reason in returns(
+        for task, reason in find_return_reasons(
             self._uow, [self._tasks[task_id] for task_id in last_events if task_id in self._tasks]
         ).items():
             self._causes[last_events[task].instance_id, last_events[task].at] = NewTaskCause.RETURNED, reason

@@ -26,6 +26,7 @@ RemovedTask = tuple[Row[Any], "Task", Mapping[str, str]]
 _NOTIFICATION: Final = Notification.__table__.c
 _DELIVERY: Final = Delivery.__table__.c
 _RESULT_KINDS: Final = (str(MessageKind.PLAN_RESULT), str(MessageKind.LEFT_OUT), str(MessageKind.PLAN_PART))
+# The task that closes the intake of plans for national review, and the event that ends it once all plans are in.
 _INTAKE: Final = ("national-review", "close_intake")
 _ALL_HERE: Final = "all_here"
 _MAX_ENTRIES_PER_ACTION: Final = 1_000

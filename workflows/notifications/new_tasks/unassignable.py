@@ -113,6 +113,7 @@ def notify_locked_out_tasks(
     waiting = {task.candidate_groups[0]: task for task in offered}
     notices = [*_notices_without_position(session, without_position, now), *_vacancy_notices(session, waiting, now)]
     deliverable = (notice for notice in notices if notice.person_id not in closed)
+    # "shut_out" makes the message say that the accounts are closed.
     notify(session, [replace(notice, facts={**notice.facts, "shut_out": True}) for notice in deliverable], now=now)
 
 

@@ -33,7 +33,9 @@ class Selection:
     """A `StaffImportChoices` in a form that can be stored."""
 
     answers: Mapping[str, str] = field(default_factory=dict)
+    # The numbers of the lines that the user excluded.
     left_out: frozenset[int] = frozenset()
+    # The ids of the appointments that the user chose to end.
     ending: frozenset[int] = frozenset()
 
     @classmethod
@@ -49,7 +51,10 @@ class Selection:
 
 @dataclass(frozen=True, slots=True)
 class StaffImportPreview:
-    """The preview that the requester saw. Its mark is valid for one day, because undated rows start "today"."""
+    """The preview that the requester saw.
+
+    `mark` is the fingerprint of its changes. It is valid for one day, because undated rows start "today".
+    """
 
     selection: Selection
     mark: str

@@ -1,4 +1,8 @@
-"""The labels, questions and rejection reasons of a staff list import."""
+"""The labels, questions and rejection reasons of a staff list import.
+
+A question's `asked` is its topic, and `words` is the name or position that it is about. An answer is a code, which may
+have an argument after a colon, as in `role:governor`.
+"""
 
 from __future__ import annotations
 
@@ -139,6 +143,7 @@ def describe_question(question: StaffImportQuestion, proposal: StaffImportPropos
     if question.last_day is not None:
         template = _("The last day of %(words)s was %(date)s, but the list still names them. Have they returned?")
         return str(template) % {"words": subject, "date": long_date(question.last_day)}
+    # The key of a spelling question is `spelling:<field>:<line>`.
     field_name = question.key.partition(":")[2].partition(":")[0]
     return str(QUESTIONS[question.asked]) % {"words": subject, "field": FIELDS.get(field_name, FIELDS["position"])}
 

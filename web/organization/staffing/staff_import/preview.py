@@ -36,10 +36,11 @@ _MAX_ROWS_NAMED: Final = 6
 
 @dataclass(frozen=True, slots=True)
 class QuestionView:
-    """A question prepared for display. `words` is its text, and `where` names the rows that it concerns."""
+    """A question prepared for display."""
 
     key: str
     words: str
+    # Names the rows or people that the question concerns.
     where: str
     held_by: str
     options: Sequence[tuple[str, str]]
@@ -50,7 +51,7 @@ class QuestionView:
 
 @dataclass(frozen=True, slots=True)
 class StaffRow:
-    """A line of the list, with its content (`content_text`) and the result of importing it (`becomes`)."""
+    """A line of the list, with its content and the result of importing it."""
 
     number: int
     where: int  # the row in the file
@@ -159,7 +160,12 @@ def describe_departure_remark(line: StaffLine) -> str:
 
 
 def choice_in_form(form: MultiDict[str, str], before: StaffImportChoices) -> StaffImportChoices:
-    """Return the earlier answers and exclusions, updated from the form for the lines that it showed."""
+    """Return the earlier answers and exclusions, updated from the form for the lines that it showed.
+
+    For each question, the form sends `answer:<key>`, the displayed answer as `was:<key>`, and any typed office as
+    `same:<key>`. `shown` lists the displayed lines and `take` the ticked ones. Likewise, `there` lists the displayed
+    missing holders and `end` the ticked ones.
+    """
     answers = dict(before.answers)
     for name in form:
         input_kind, _colon, key = name.partition(":")

@@ -1,4 +1,8 @@
-"""The import of people and offices from a staff list."""
+"""The pages that import people and offices from a staff list.
+
+The shared flow in `web.imports` uploads, previews and applies a file, and calls `StaffImporter` for everything that is
+specific to staff. The preview asks questions about unclear lines, and the answers are saved with the import.
+"""
 
 from __future__ import annotations
 
@@ -149,6 +153,7 @@ class StaffImporter(TableImporter):
         before = choice_of(stored)
         self.save_draft(uow, stored)
         choice = choice_of(stored)
+        # Only the import button sends "take". The other buttons just save the answers.
         if form.get("act") != "take":
             return None
         if choice.answers != before.answers:
@@ -177,6 +182,7 @@ class StaffImporter(TableImporter):
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = _outcome(stored)
         total = outcome.get("sum")  # Earlier releases did not count it.
+        # "over" lists the people whose appointments have ended, and "again" the rows that repeat a person.
         person_ids = (
             {*total["over"][:MAX_NAMES_SHOWN], *(person_id for _row, person_id in total["again"][:MAX_NAMES_SHOWN])}
             if total
@@ -185,6 +191,7 @@ class StaffImporter(TableImporter):
         return self._page(
             "staffing/list_taken.html",
             outcome=outcome,
+            # After the import, only the rejected lines remain in its content.
             left=load_staff(stored.content).lines,
             total=total,
             names=directory().names_of(read.session, person_ids),

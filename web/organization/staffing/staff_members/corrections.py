@@ -24,6 +24,7 @@ from workflows.organization.staffing.people import UndoDeparture
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.term_commands import UndoAppointment, UndoEnd
 
+# The values of the form's `act` field.
 CORRECT = "term"
 UNDO_END = "go_on"
 UNDO_APPOINTMENT = "call_off"

@@ -166,6 +166,7 @@ class TermForm(StaffingForm, RegisterEditForm[PositionAppointment]):
 class TransferForm(StaffingForm):
     """Moves a person from one of their positions to another one in the same province, cluster or body."""
 
+    # The id of the appointment that ends.
     holding = Choice[str](_l("Which position ends"))
     position = Search(
         _l("The new position"),

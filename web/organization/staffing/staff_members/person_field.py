@@ -1,4 +1,7 @@
-"""The shared form fields for choosing an appointee from the register or entering a new person."""
+"""The shared form fields for choosing an appointee from the register or entering a new person.
+
+In a submitted form, the input of a field is named `v:<field>`, and `v:person:text` is the text in the search box.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +107,7 @@ class CandidateForm(StaffingForm, ABC):
 
     @override
     def people(self, read: Reading, /) -> People:
+        # People of this unit come first, and people who have left can be chosen too.
         return anybody(read, near=[self.unit], left=True)
 
     @override

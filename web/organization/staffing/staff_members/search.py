@@ -42,6 +42,7 @@ def _page(unit: str, text: str) -> str:
     with reading() as read:
         office = get_headed_unit(read, unit)
         outsiders = Others.EVERYBODY if unit == NATION else Others.NOBODY
+        # `left` includes people who have left or hold no position at present.
         scope = Among(areas=units_in_area(read.session, unit, read.now) or (), others=outsiders, left=True)
         limit = page_number(values=request.values) * PAGE_SIZE + 1
         results = find_people(read.session, text, scope, read.now, limit=limit, candidates=MAX_MATCHES)

@@ -1,4 +1,7 @@
-"""The pages that name a successor. The current holder's term ends the day before, and their tasks pass on."""
+"""The pages that name a successor. The current holder's term ends the day before, and their tasks pass on.
+
+`leaving` is the current holder's appointment, and the request gives its id as `after`. Inputs are named `v:<field>`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The page of a person, with their positions and the forms for corrections, transfers and departures."""
+"""The page of a person, with their positions and the forms for corrections, transfers and departures.
+
+All forms post to one URL, and their `act` field says which was sent. `_stored_change` converts such a form into a
+command if an earlier release stored it for approval. The flash style "due" marks a warning.
+"""
 
 from __future__ import annotations
 
