@@ -1,4 +1,8 @@
-"""Reads audit anchors that were stored outside the database, and checks their signatures and their sequence."""
+"""Reads audit anchors that were stored outside the database, and checks their signatures and order.
+
+The audit entries of each process instance form a hash chain, and an anchor is a signed checkpoint of those chains. A
+mark is an anchor's record of one chain: its number of entries (`lines`) and its last hash (`head`).
+"""
 
 from __future__ import annotations
 
@@ -46,10 +50,12 @@ class AnchorSeries:
         self._marks = sqlite3.connect(Path(self._folder.name) / "marks", isolation_level=None, check_same_thread=False)
         for statement in ("PRAGMA journal_mode = OFF", "PRAGMA synchronous = OFF", _CREATE_MARK_TABLE):
             self._marks.execute(statement)
+        # By sequence number, the earliest allowed timestamp of the entries that an anchor is the first to cover.
         self._since: dict[int | None, str] = {}
         self._last: SignedAnchor | None = None
         self._sequence = 0
         self._hashes: dict[int, str] = {}
+        # The time of the latest anchor that listed all changed chains.
         self._complete_at: dt.datetime | None = None
         self.findings: list[AnchorFinding] = []
         self.count = 0

@@ -1,4 +1,8 @@
-"""Reads the raw rows of all audit chains from one consistent database snapshot, to verify or export them."""
+"""Reads the raw rows of all audit chains from one database snapshot, to verify or export them.
+
+An audit chain consists of the audit entries of one process instance, each hashed together with the previous one. Its
+head is the last hash, which is also stored in the instance's row.
+"""
 
 from __future__ import annotations
 
@@ -79,6 +83,7 @@ def write_history(connection: Connection, file: BinaryIO, progress: Progress | N
     total = connection.execute(_COUNT_ENTRIES).scalar_one()
     written_count = 0
     for row in _read_entries(connection):
+        # Column 8 is the stored hash of the eight columns before it.
         file.write(row[8].hex().encode() + b" " + orjson.dumps(row[:8]) + b"\n")
         written_count += 1
         if progress is not None and written_count % _BATCH_SIZE == 0:

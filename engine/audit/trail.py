@@ -20,6 +20,7 @@ class ChainEntry(NamedTuple):
     seq: int
     at: dt.datetime
     actor: str
+    # The position in which the actor acted, such as governor.
     capacity: str
     kind: str
     element_id: str | None

@@ -1,4 +1,9 @@
-"""Verifies audit chains from a stream of raw rows, which can come from the database, a dump or an export."""
+"""Verifies audit chains from a stream of raw rows, which come from a database, a dump or an export.
+
+An audit chain consists of the audit entries of one process instance, each hashed together with the previous one. An
+anchor is a signed checkpoint of the chains, which reveals a chain that was rewritten as a whole. Messages and public
+fields call an audit entry a "line".
+"""
 
 from __future__ import annotations
 
@@ -16,8 +21,8 @@ from engine.views import AuditFinding
 AuditEntryRow = tuple[Any, ...]
 """A raw audit entry, whose values can have any type if the row was forged.
 
-The columns are the instance ID, sequence number, timestamp as hashed, actor, capacity, kind, element ID, details and
-hash.
+The columns are the instance ID (0), sequence number (1), timestamp as hashed (2), actor (3), position in which the
+actor acted (4), kind (5), element ID (6), details (7) and hash (8).
 """
 
 Progress = Callable[[int, int], None]
@@ -42,6 +47,7 @@ class Mark(NamedTuple):
     instance_id: int
     lines: int
     head: bytes
+    # The anchor's sequence number.
     anchor: int
 
 
@@ -181,7 +187,7 @@ class _AuditVerifier:
 
 
 class _ChainWalk:
-    """Verifies one chain from its first entry to its head. `at` is the sequence number of the current entry."""
+    """Verifies one chain from its first entry to its head."""
 
     def __init__(self, marks: list[Mark], since: Mapping[int | None, str]) -> None:
         self.seen = 0

@@ -1,7 +1,8 @@
 """Evaluate declared names that could also be a path or a calculation, such as `Person.Age` or `a-b`.
 
-The parser reads such a text as one name throughout a decision, even outside the scope of the parameter or entry that
-declares it. Where nothing has that name at evaluation, the text gets its other meaning.
+The FEEL parser reads such a text as one name throughout a decision, even outside the scope of the parameter or entry
+that declares it. If nothing has that name at evaluation, the text gets its other meaning. The fallback is a `Foreign`
+node, which is a syntax tree node that supplies its own function for compiling it.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ from engine.feel.values import Value
 
 _OPERATORS: Final = NAME_SYMBOLS - {"."}
 _DECLARING: Final = (Context, Filter, For, FunctionOf, Quantified)
+# A placeholder variable for the value whose member is read.
 _BASE: Final = Name("")
 
 
@@ -38,7 +40,7 @@ def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
 
 
 def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -> Node:
-    """Do what `with_paths` does, and parse an expression again if a name with operators is missing at evaluation."""
+    """Add the path fallbacks, and reparse at evaluation if a name such as `a-b` is not in scope."""
     node_with_paths = with_paths(node, text, vocabulary)
     declared = {name for spelling, name in vocabulary.names if not _OPERATORS.isdisjoint(spelling)}
     parts = list(walk_nodes(node)) if declared else []
@@ -46,7 +48,7 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
     if not used or any(isinstance(part, _DECLARING) for part in parts):  # the expression may supply the name itself
         return node_with_paths
 
-    def make(build: Build) -> Closure:
+    def compile_node(build: Build) -> Closure:
         as_parsed = build(node_with_paths)
         paths = {name: build(_name_or_path(name)) for name in used}
 
@@ -58,13 +60,13 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
             except FeelSyntaxError:
                 return as_parsed
 
-        def run(scope: Scope) -> Value:
+        def evaluate(scope: Scope) -> Value:
             missing = frozenset(name for name in used if not _is_in_scope(scope, name) and paths[name](scope) is None)
             return (compile_without(missing) if missing else as_parsed)(scope)
 
-        return run
+        return evaluate
 
-    return Foreign((node,), make)
+    return Foreign((node,), compile_node)
 
 
 def _add_path_fallbacks(part: Any, dotted: set[str]) -> Any:
@@ -86,26 +88,26 @@ def _name_or_path(name: str) -> Node:
     """Return a node that looks up the longest prefix of `name` that is in scope, and follows the rest as a path."""
     steps = name.split(".")
 
-    def make(build: Build) -> Closure:
+    def compile_node(build: Build) -> Closure:
         @cache
         def compile_path(length: int) -> Closure:
             return build(_path(Name(".".join(steps[:length])), steps[length:]))
 
-        def run(scope: Scope) -> Value:
+        def evaluate(scope: Scope) -> Value:
             prefix_lengths = (
                 length for length in range(len(steps), 1, -1) if _is_in_scope(scope, ".".join(steps[:length]))
             )
             return compile_path(next(prefix_lengths, 1))(scope)
 
-        return run
+        return evaluate
 
-    return Foreign((Name(name),), make)
+    return Foreign((Name(name),), compile_node)
 
 
 def _member_or_path(base: Node, name: str) -> Node:
     """Return a node that reads the member `name` of `base`, or follows `name` as a path if that member is null."""
 
-    def make(build: Build) -> Closure:
+    def compile_node(build: Build) -> Closure:
         owner = build(base)
         member = build(Path(_BASE, name))
         path = build(_path(_BASE, name.split(".")))
@@ -120,7 +122,7 @@ def _member_or_path(base: Node, name: str) -> Node:
 
         return lambda scope: read(owner(scope), scope)
 
-    return Foreign((Path(base, name),), make)
+    return Foreign((Path(base, name),), compile_node)
 
 
 def _path(base: Node, steps: list[str]) -> Node:

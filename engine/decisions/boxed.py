@@ -1,4 +1,8 @@
-"""Converts boxed expressions (DMN 1.5, 10.2.1) to the syntax trees of the equivalent FEEL expressions."""
+"""Converts boxed expressions (DMN 1.5, 10.2.1) to the syntax trees of equivalent FEEL expressions.
+
+A boxed expression is decision logic written as XML structure, such as a table, list or context. Throughout this module,
+`place` is a phrase such as "a context entry" that locates a problem in its message.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +35,8 @@ _FEEL: Final = "FEEL"
 class BoxedReader:
     """Reads the boxed expressions of one DMN element.
 
-    `names` are the names in scope, which the parser must know if they contain operator characters or keywords.
+    `owner` is that element's name. `names` are the names in scope, which the parser must know if they contain operator
+    characters or keywords.
     """
 
     def __init__(self, owner: str, names: frozenset[str], types: ItemTypes, parse_context: ParseContext) -> None:
@@ -40,6 +45,7 @@ class BoxedReader:
         self.parse_context = parse_context
         # The name and declared type of each variable that a table column reads.
         self.texts: list[tuple[str, FeelType]] = []
+        # Where in the XML each node was read, by the node's `id()`.
         self.origins: dict[int, XmlOrigin] = {}
         self._vocabulary = vocabulary_of(names, types.feel_types())
 
@@ -209,10 +215,10 @@ def _make_coercion(
 ) -> Callable[[Callable[[Node], Closure]], Closure]:
     """Return a builder for a closure that coerces a node's value, and records a failure if the type is wrong."""
 
-    def make(build: Callable[[Node], Closure]) -> Closure:
+    def compile_node(build: Callable[[Node], Closure]) -> Closure:
         evaluate = build(node)
 
-        def run(scope: Scope) -> Value:
+        def evaluate_and_coerce(scope: Scope) -> Value:
             result = evaluate(scope)
             fits, coerced = coerce_to_type(result, kind)
             if not fits:
@@ -220,9 +226,9 @@ def _make_coercion(
                 cast("DecisionEvaluationState", scope.run).fail("result_type", element_id, message)
             return coerced
 
-        return run
+        return evaluate_and_coerce
 
-    return make
+    return compile_node
 
 
 _READERS: Final[dict[str, Callable[[Any, etree._Element], Node]]] = {

@@ -1,4 +1,8 @@
-"""Evaluates a DMN decision after its requirements. Each is evaluated once, and all share one budget."""
+"""Evaluates a DMN decision after the inputs, decisions and knowledge models that it requires.
+
+Each required element is evaluated once, and all share one limit on evaluation steps. A knowledge model is a reusable
+function, and a decision service is a group of decisions that is called like a function.
+"""
 
 from __future__ import annotations
 
@@ -53,17 +57,17 @@ def decide(
     """
     defined = {part.variable for file in files for part in file.elements}
     undeclared_inputs = {name: value for name, value in inputs.items() if name not in defined}
-    run = DecisionEvaluationState(undeclared_inputs, now, zone, functions)
+    evaluation = DecisionEvaluationState(undeclared_inputs, now, zone, functions)
     try:
         if isinstance(element, Service):
-            arguments = {id(part): _read_input(part, inputs, run) for part in element.parameters}
-            value = _evaluate_service(element, arguments, run)
+            arguments = {id(part): _read_input(part, inputs, evaluation) for part in element.parameters}
+            value = _evaluate_service(element, arguments, evaluation)
         else:
-            value = _Frame(run, inputs, {}).value_of(element)
+            value = _Frame(evaluation, inputs, {}).value_of(element)
     except RecursionError as error:
         raise LimitReached("Expected less nesting, but the decision goes too deep") from error
-    check_size([value, *run.traced_values()])
-    return Outcome(value, tuple(run.tables), tuple(run.failures))
+    check_size([value, *evaluation.traced_values()])
+    return Outcome(value, tuple(evaluation.tables), tuple(evaluation.failures))
 
 
 class _Frame:
@@ -72,6 +76,7 @@ class _Frame:
     def __init__(self, run: DecisionEvaluationState, inputs: Mapping[str, Value], values: dict[int, Value]) -> None:
         self._run = run
         self._inputs = inputs
+        # The values computed so far, by the `id()` of their element.
         self._values = values
 
     def value_of(self, target: Element) -> Value:
@@ -134,6 +139,7 @@ def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
     function has the same name.
     """
     inputs = scope.run.names
+    # `texts` has the name and declared type of each variable that a table column reads.
     converted = {name: convert_to_declared_type(inputs[name], kind) for name, kind in decision.texts if name in inputs}
     for name, _ in decision.texts:
         if name in BUILTINS and name not in inputs and name not in scope.names:
@@ -141,12 +147,14 @@ def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
     return scope.inner(converted) if converted else scope
 
 
-def _read_input(element: InputData | Decision, inputs: Mapping[str, Value], run: DecisionEvaluationState) -> Value:
+def _read_input(
+    element: InputData | Decision, inputs: Mapping[str, Value], evaluation: DecisionEvaluationState
+) -> Value:
     """Return an input converted to its declared type. If it is invalid, record a failure and return null."""
     value = _find_input(element, inputs)
     converted = convert_to_declared_type(value, element.type.feel)
     return _coerce_and_validate(
-        converted, element, run, code="input", place=f"for input {element.name!r}", actual=shown(value)
+        converted, element, evaluation, code="input", place=f"for input {element.name!r}", actual=shown(value)
     )
 
 
@@ -160,20 +168,27 @@ def _find_input(element: Element, inputs: Mapping[str, Value]) -> Value:
     return None
 
 
-def _coerce_result(value: Value, element: Element, run: DecisionEvaluationState) -> Value:
+def _coerce_result(value: Value, element: Element, evaluation: DecisionEvaluationState) -> Value:
     """Return a result coerced to the element's type. If it is invalid, record a failure and return null."""
-    return _coerce_and_validate(value, element, run, code="result", place=f"from {element.name!r}", actual=shown(value))
+    return _coerce_and_validate(
+        value, element, evaluation, code="result", place=f"from {element.name!r}", actual=shown(value)
+    )
 
 
 def _coerce_and_validate(
-    value: Value, element: Element, run: DecisionEvaluationState, *, code: str, place: str, actual: str
+    value: Value, element: Element, evaluation: DecisionEvaluationState, *, code: str, place: str, actual: str
 ) -> Value:
+    """Coerce a value to the element's type and check its allowed values, or record a failure.
+
+    The result is null after a failure. `code` is the prefix of the failure's code, and `place` and `actual` are parts
+    of its message.
+    """
     fits, coerced = coerce_to_type(value, element.type.feel)
     if not fits:
-        run.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {actual}.")
+        evaluation.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {actual}.")
         return None
-    if element.type.holds is not None and not element.type.holds(coerced, run):
-        run.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {actual}.")
+    if element.type.holds is not None and not element.type.holds(coerced, evaluation):
+        evaluation.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {actual}.")
         return None
     return coerced
 
@@ -206,9 +221,9 @@ def _as_function(service: Service) -> Function:
     return Function([part.variable for part in service.parameters], call)
 
 
-def _evaluate_service(service: Service, arguments: dict[int, Value], run: DecisionEvaluationState) -> Value:
+def _evaluate_service(service: Service, arguments: dict[int, Value], evaluation: DecisionEvaluationState) -> Value:
     """Evaluate a decision service. A single output is returned directly, and several are returned as a context."""
-    frame = _Frame(run, {}, arguments)
+    frame = _Frame(evaluation, {}, arguments)
     outputs = {output.variable: frame.value_of(output) for output in service.outputs}
     value = next(iter(outputs.values())) if len(outputs) == 1 else outputs
-    return _coerce_result(value, service, run)
+    return _coerce_result(value, service, evaluation)

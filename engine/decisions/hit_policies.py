@@ -36,7 +36,10 @@ Rank = Callable[[Value, Evaluation], int]
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """A table's hit policy and aggregation. `ranks` has a function per output column that ranks its values."""
+    """A table's hit policy and aggregation.
+
+    `ranks` has a function per output column that returns a value's priority, where 0 is the highest.
+    """
 
     hit: HitPolicy
     aggregation: str | None = None
@@ -48,47 +51,51 @@ class Policy:
         return self.hit is HitPolicy.FIRST
 
     def choose(
-        self, hits: Sequence[tuple[Value, ...]], results: Sequence[Value], run: DecisionEvaluationState, table: str
+        self,
+        hits: Sequence[tuple[Value, ...]],
+        results: Sequence[Value],
+        evaluation: DecisionEvaluationState,
+        table_id: str,
     ) -> Value:
         """Return the table's result for the matching rules.
 
         For each such rule, `hits` has the outputs by column, and `results` has them combined into one value.
         """
         if self.hit in RANKED_POLICIES:
-            results = [results[index] for index in self._by_priority(hits, run)]
+            results = [results[index] for index in self._by_priority(hits, evaluation)]
         if self.hit in MULTI_HIT_POLICIES:
-            value = self._aggregate(list(results), run)
+            value = self._aggregate(list(results), evaluation)
             if value is None:
                 message = f"Expected outputs with a {self.aggregation}, but got {shown(list(results))}."
-                run.fail("hit_policy", table, message)
+                evaluation.fail("hit_policy", table_id, message)
             return value
         if self.hit is HitPolicy.UNIQUE and len(results) > 1:
-            run.fail("hit_policy", table, f"Expected one rule to match (UNIQUE), but {len(results)} did.")
+            evaluation.fail("hit_policy", table_id, f"Expected one rule to match (UNIQUE), but {len(results)} did.")
             return None
         if self.hit is HitPolicy.ANY:
             for other in results[1:]:
-                if equal(results[0], other, run) is not True:
+                if equal(results[0], other, evaluation) is not True:
                     conflict = f"{shown(results[0])} and {shown(other)}"
                     message = f"Expected all rules that match to agree (ANY), but got {conflict}."
-                    run.fail("hit_policy", table, message)
+                    evaluation.fail("hit_policy", table_id, message)
                     return None
         return results[0]
 
-    def no_match_result(self, run: DecisionEvaluationState) -> Value:
+    def no_match_result(self, evaluation: DecisionEvaluationState) -> Value:
         """Return the result when no rule matches and the table has no default output."""
-        return self._aggregate([], run) if self.hit in MULTI_HIT_POLICIES else None
+        return self._aggregate([], evaluation) if self.hit in MULTI_HIT_POLICIES else None
 
-    def _aggregate(self, values: list[Value], run: Evaluation) -> Value:
+    def _aggregate(self, values: list[Value], evaluation: Evaluation) -> Value:
         if self.aggregation is None:
             return values
-        return BUILTINS[AGGREGATIONS[self.aggregation]].call(run, [values])
+        return BUILTINS[AGGREGATIONS[self.aggregation]].call(evaluation, [values])
 
-    def _by_priority(self, hits: Sequence[tuple[Value, ...]], run: Evaluation) -> list[int]:
+    def _by_priority(self, hits: Sequence[tuple[Value, ...]], evaluation: Evaluation) -> list[int]:
         """Return the indexes of the hits, highest priority first. Earlier output columns take precedence."""
 
         def order(index: int) -> tuple[int, ...]:
             ranked = zip(hits[index], self.ranks, strict=True)
-            return tuple(0 if rank is None else rank(value, run) for value, rank in ranked)
+            return tuple(0 if rank is None else rank(value, evaluation) for value, rank in ranked)
 
         return sorted(range(len(hits)), key=order)
 
@@ -96,9 +103,11 @@ class Policy:
 def rank_by(tests: Sequence[Closure]) -> Rank:
     """Return a function that ranks a value by the first of `tests` that it passes. Other values rank last."""
 
-    def rank(value: Value, run: Evaluation) -> int:
-        scope = Scope({"?": value}, None, run)
-        run.spend(len(tests))
+    def rank(value: Value, evaluation: Evaluation) -> int:
+        # FEEL unary tests read the tested value as `?`.
+        scope = Scope({"?": value}, None, evaluation)
+        # Each test counts towards the limit on evaluation steps.
+        evaluation.spend(len(tests))
         return next((index for index, test in enumerate(tests) if test(scope) is True), len(tests))
 
     return rank

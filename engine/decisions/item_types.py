@@ -1,4 +1,7 @@
-"""Item definitions: named types with components, collections and allowed values (DMN 1.5, 7.3.3)."""
+"""Reads item definitions, which are the named types of a DMN file (DMN 1.5, 7.3.3).
+
+Each becomes an `ItemType`, which has a FEEL type (`feel`) and an optional check of the allowed values (`holds`).
+"""
 
 from __future__ import annotations
 
@@ -43,6 +46,7 @@ class ItemTypes:
         self._definitions = {xml.get("name", ""): xml for xml in children(root, "itemDefinition")}
         self._resolved: dict[str, ItemType] = {name: ItemType(kind) for name, kind in SIMPLE_TYPES.items()}
         self._trees: dict[etree._Element, Node] = {}
+        # The types of each imported file, by the import's prefix.
         self.imported: dict[str, ItemTypes] = {}
         self.component_names = frozenset(
             component.get("name", "")
@@ -166,10 +170,10 @@ class ItemTypes:
         if not constraints:
             return ItemType(kind)
 
-        def holds(value: Value, run: Evaluation) -> bool:
+        def holds(value: Value, evaluation: Evaluation) -> bool:
             if kind_of(value) is not FeelValueKind.CONTEXT:
                 return True
-            return all(test(value[name], run) for name, test in constraints if name in value)
+            return all(test(value[name], evaluation) for name, test in constraints if name in value)
 
         return ItemType(kind, holds)
 
@@ -189,8 +193,9 @@ class ItemTypes:
 def make_constraint(test: Closure) -> Constraint:
     """Turn compiled unary tests into a check of one value. Null always passes."""
 
-    def holds(value: Value, run: Evaluation) -> bool:
-        return value is None or test(Scope({"?": value}, None, run)) is True
+    def holds(value: Value, evaluation: Evaluation) -> bool:
+        # FEEL unary tests read the tested value as `?`.
+        return value is None or test(Scope({"?": value}, None, evaluation)) is True
 
     return holds
 
@@ -201,14 +206,14 @@ def _add_constraint(base: ItemType, test: Constraint | None) -> ItemType:
     base_test = base.holds
     if base_test is None:
         return ItemType(base.feel, test)
-    return ItemType(base.feel, lambda value, run: base_test(value, run) and test(value, run))
+    return ItemType(base.feel, lambda value, evaluation: base_test(value, evaluation) and test(value, evaluation))
 
 
 def _constrain_items(test: Constraint | None) -> Callable[[Value, Evaluation], bool] | None:
     if test is None:
         return None
 
-    def holds(value: Value, run: Evaluation) -> bool:
-        return kind_of(value) is not FeelValueKind.LIST or all(test(item, run) for item in value)
+    def holds(value: Value, evaluation: Evaluation) -> bool:
+        return kind_of(value) is not FeelValueKind.LIST or all(test(item, evaluation) for item in value)
 
     return holds

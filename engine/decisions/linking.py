@@ -1,4 +1,8 @@
-"""Builds the decision requirements graph across all DMN files, and detects cycles without recursion."""
+"""Builds the decision requirements graph across the DMN files that are deployed together (a bundle).
+
+The linker connects each element to the inputs, decisions and knowledge models that it requires, compiles its expression
+and reports cycles. A shape is what is known of a value before evaluation: its members or its parameters.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +92,7 @@ class Linker:
 
     def add(self, file: DecisionFile, root: etree._Element, parse_context: ParseContext, types: ItemTypes) -> None:
         """Create the elements of a file, and report missing names, duplicates and unknown child elements."""
-        place = _FileContext(file, parse_context, types)
+        file_context = _FileContext(file, parse_context, types)
         names: set[str] = set()
         for xml in children(root, *_ELEMENT_CLASSES):
             name = xml.get("name", "").strip()
@@ -109,7 +113,7 @@ class Linker:
                 element.aliases = tuple(_aliases(xml, element_id))
             file.elements.append(element)
             self._by_id[file.file, element_id] = element
-            self._entries.append(_ElementSource(element, xml, place))
+            self._entries.append(_ElementSource(element, xml, file_context))
 
     def link(self) -> None:
         """Resolve the requirements of all elements, compile their expressions and report cycles."""
@@ -170,11 +174,12 @@ class Linker:
     # -- expressions --------------------------------------------------------------------------------------------------
 
     def _read_logic(self, entry: _ElementSource, element: Decision | Knowledge) -> None:
-        place = entry.place
+        """Parse and compile an element's expression, giving the parser every name that it may use."""
+        file_context = entry.place
         xml = entry.xml
         logic = child(xml, *BOXED) if isinstance(element, Decision) else child(xml, "encapsulatedLogic", *BOXED)
         if logic is None:
-            place.parse_context.report(rules.DECISION_WITHOUT_LOGIC, xml)
+            file_context.parse_context.report(rules.DECISION_WITHOUT_LOGIC, xml)
             return
         names = {requirement.prefix for requirement in element.requires}
         names |= {requirement.element.variable for requirement in element.requires}
@@ -186,20 +191,21 @@ class Linker:
             if isinstance(requirement.element, Decision)
             for alias in requirement.element.aliases
         }
-        names |= place.types.component_names | collect_declared_names(logic)
-        for _, imported in place.file.imports:
+        names |= file_context.types.component_names | collect_declared_names(logic)
+        for _, imported in file_context.file.imports:
             names |= {
                 component
                 for part in self._entries
                 if part.place.file is imported
                 for component in _exported_names(part)
             }
-        boxed = BoxedReader(element.name, frozenset(names), place.types, place.parse_context)
+        boxed = BoxedReader(element.name, frozenset(names), file_context.types, file_context.parse_context)
         node: Node
         if isinstance(element, Decision):
             node = boxed.read(logic)
             element.logic = self._compile(node, entry)
             required = {requirement.element.variable for requirement in element.requires}
+            # `texts` has the name and declared type of each variable that a table column reads.
             element.texts = tuple((name, kind) for name, kind in boxed.texts if name not in required)
         else:
             is_function = local(logic) in ("encapsulatedLogic", "functionDefinition")

@@ -18,6 +18,7 @@ class ItemType:
     """A FEEL type with the constraints of its item definitions. `holds` is None if every value is allowed."""
 
     feel: FeelType
+    # Returns whether a value satisfies the constraints.
     holds: Constraint | None = None
 
 

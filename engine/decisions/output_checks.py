@@ -23,26 +23,31 @@ from engine.feel.values import Value
 Cell = tuple[Node, etree._Element, str]  # noqa: SLF001 - lxml's element type
 """An output cell with its XML element and the place that a finding names."""
 
+# An evaluation needs a current time, although constants never read it.
 _NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 
 
 def check_output_values(
     column: etree._Element, tests: Node | None, cells: Sequence[Cell], types: ItemTypes, parse_context: ParseContext
 ) -> None:
-    """Report constant outputs that fail `tests`, the column's allowed values. Its type's are used if it has none."""
+    """Report constant outputs that are not among a column's allowed values.
+
+    `tests` are the column's allowed values as FEEL unary tests. If it is None, those of the column's type apply.
+    """
     allowed_text = text_of(child(column, "outputValues"))
     if tests is None:
         reference = column.get("typeRef") or _single_result_type(column)
         tests = types.allowed_values(reference)
         allowed_text = types.allowed_text(reference)
+    # Tests that read anything but the tested value (`?`) cannot be evaluated in advance.
     if not isinstance(tests, Tests) or free_names(tests) - {"?"}:
         return
     allowed_text = allowed_text.replace('","', '", "')  # so that a long list can wrap
     is_allowed = make_constraint(compile_tree(tests))
-    run = Evaluation({}, _NO_TIME, dt.UTC, None)
+    evaluation = Evaluation({}, _NO_TIME, dt.UTC, None)
     for node, xml, place in cells:
         try:
-            refused = [value for value in _constants(node, run) if not is_allowed(value, run)]
+            refused = [value for value in _constants(node, evaluation) if not is_allowed(value, evaluation)]
         except FeelError:
             return
         for value in refused:
@@ -75,7 +80,7 @@ def _single_result_type(column: etree._Element) -> str | None:
     return _result_type(table)
 
 
-def _constants(node: Node, run: Evaluation) -> Iterator[Value]:
+def _constants(node: Node, evaluation: Evaluation) -> Iterator[Value]:
     """Yield the constant results that an output cell can have, including the branches of conditionals."""
     stack = [node]
     while stack:
@@ -83,6 +88,6 @@ def _constants(node: Node, run: Evaluation) -> Iterator[Value]:
             case Literal(value):
                 yield value
             case Negation(Literal()) as negative:
-                yield compile_tree(negative)(run)
+                yield compile_tree(negative)(evaluation)
             case If(branches, otherwise):
                 stack += [otherwise, *(result for _, result in reversed(branches))]

@@ -20,7 +20,11 @@ from engine.problems import Problem, Rule
 
 
 class ParseContext:
-    """Collects findings while one file is read."""
+    """Collects problems while one file is read.
+
+    In the methods, `place` is a phrase such as "rule 3" for the problem's message, and `vocabulary` has the names and
+    types that the parser must recognise.
+    """
 
     def __init__(self, file: str, language: str | None = None) -> None:
         self.file = file
@@ -56,11 +60,11 @@ class ParseContext:
 def _unreadable(element_id: str, message: str) -> Node:
     """Return a placeholder for an invalid expression, which records a failure and gives null when evaluated."""
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         cast("DecisionEvaluationState", scope.run).fail("unreadable", element_id, message)
         return None
 
-    return Foreign((), lambda _: run)
+    return Foreign((), lambda _: evaluate)
 
 
 def nearest_element_id(xml: etree._Element) -> str | None:

@@ -71,6 +71,7 @@ class VisibleNames:
     required: Mapping[str, ValueShape]
     model_names: frozenset[str]  # The names of all elements. An element is readable only if it is required.
     reads_variables: bool  # a decision also sees its caller's variables, but a knowledge model does not
+    # Whether the element requires any input data that declares a variable.
     declares_inputs: bool
 
 
@@ -182,6 +183,7 @@ class _Checker:
             self._visit((iterator.source, iterator.last), scope)
             scope.names[iterator.name] = UNKNOWN
         if isinstance(node, tree.For):
+            # In a FEEL `for` loop, `partial` is the list of results so far.
             self._visit(node.body, scope.inner({"partial": UNKNOWN}))
         else:
             self._visit(node.condition, scope)
@@ -226,6 +228,7 @@ class _Checker:
         self._report(rules.DECISION_UNKNOWN_FUNCTION, scope, function=name, allowed=allowed)
 
     def _is_new_unknown(self, name: str, scope: _Scope) -> bool:
+        """Return whether a name is unknown and has not been seen before, and remember it if so."""
         if name in scope.names or scope.is_in_filter or not _is_plain(name):
             return False
         if name in self._unknown or len(self._unknown) >= _MAX_UNKNOWN_NAMES:

@@ -1,4 +1,8 @@
-"""Reads decision tables from XML into nodes of a FEEL syntax tree, and evaluates them."""
+"""Reads decision tables from XML into nodes of a FEEL syntax tree, and evaluates them.
+
+Each row is a rule, whose input cells are FEEL unary tests that read their column's value as `?`. The hit policy turns
+the matching rules (hits) into the result. A table becomes a `Foreign` node, which compiles itself.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ _NON_STRING_TYPES: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class _Column:
-    """An input column with its label, expression and type. `holds` checks its allowed values."""
+    """An input column with its label, expression and type, and the check of its allowed values."""
 
     label: str
     node: Node
@@ -57,6 +61,7 @@ class _Output:
     type: FeelType
     values: Node | None
     holds: Constraint | None
+    # Returns a value's position among the allowed values, which is its priority.
     rank: Rank | None
     default: Node | None
 
@@ -89,9 +94,11 @@ class _Table:
 class CellReader(Protocol):
     """The interface through which `read_table` parses the expressions in a table."""
 
+    # The name of the decision or knowledge model that contains the table.
     owner: str
     types: ItemTypes
     parse_context: ParseContext
+    # `read_table` appends the name and declared type of each variable that an input column reads.
     texts: list[tuple[str, FeelType]]
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
@@ -200,6 +207,7 @@ def _read_allowed_values(xml: etree._Element, tag: str, reader: CellReader) -> N
 
 
 def _rank(tests: Node | None) -> Rank | None:
+    """Return a function that ranks a value by its position in the allowed values, if they are a list."""
     if not isinstance(tests, Tests) or tests.negated:
         return None
     return rank_by([compile_tree(Tests((test,), negated=False)) for test in tests.tests])
@@ -302,7 +310,7 @@ def _compile_table(table: _Table, build: Callable[[Node], Closure]) -> Closure:
     defaults = [None if output.default is None else build(output.default) for output in table.outputs]
     has_default = any(default is not None for default in defaults)
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         evaluation = cast("DecisionEvaluationState", scope.run)
         raw_inputs = [column(scope) for column in columns]
         values = _coerce_inputs(table, raw_inputs, evaluation)
@@ -339,7 +347,7 @@ def _compile_table(table: _Table, build: Callable[[Node], Closure]) -> Closure:
             value = table.policy.no_match_result(evaluation)
         return _record_result(table, values, list(zip(matched, hits, strict=True)), value, evaluation)
 
-    return run
+    return evaluate
 
 
 def _distinct_tests(

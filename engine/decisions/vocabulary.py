@@ -22,6 +22,7 @@ KNOWLEDGE: Final = "businessKnowledgeModel"
 SERVICE: Final = "decisionService"
 # The elements of a decision requirements graph (DRG).
 DRG: Final = frozenset({INPUT, DECISION, KNOWLEDGE, SERVICE})
+# A boxed expression is decision logic that is written as XML structure.
 BOXED: Final = frozenset(
     {"literalExpression", "decisionTable", "context", "list", "relation", "invocation", "functionDefinition"}
     | {"conditional", "for", "every", "some", "filter"}

@@ -1,6 +1,7 @@
 """Maintains the search rows that record who may claim each open task.
 
-The rows are inserted when a task opens, replaced when it changes and deleted when it ends.
+The rows are inserted when a task opens, replaced when it changes and deleted when it ends. A task without candidates
+gets the key `ANYBODY`. The placeholders `NO_ASSIGNEE` and `NEVER` stand for a missing assignee and due date.
 """
 
 from __future__ import annotations

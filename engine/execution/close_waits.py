@@ -1,4 +1,8 @@
-"""Closes finished wait states and instances, and cancels their tasks, jobs, subscriptions and child instances."""
+"""Closes finished waits and instances, and cancels their tasks, jobs, subscriptions and children.
+
+A wait is a point at which a process instance waits, for example for a user task, a timer, a message or a child instance
+that it called. In the SQL statements, the parameter `run` is the instance's ID.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,7 @@ _OPEN_WORK: Final = Prepared(
 def close_waits(
     tx: Transaction, instance: LockedInstance, closed: Iterable[WaitClosed], *, handled: frozenset[str]
 ) -> None:
-    """Close the rows of finished waits. The command itself has already closed the tasks of the `handled` waits."""
+    """Close the rows of finished waits, except for the tasks whose wait IDs are in `already_closed`."""
     by_kind: dict[WaitKind, list[WaitClosed]] = {}
     for effect in closed:
         by_kind.setdefault(effect.kind, []).append(effect)
@@ -155,6 +159,7 @@ def _cancel_tasks(tx: Transaction, instance: LockedInstance, rows: Iterable[obje
             "task_cancelled", row["element_id"], {"task": task_id, "reason": reason} if reason else {"task": task_id}
         )
         facts = {**instance_event_fields(tx, instance), **task_event_fields(row)}
+        # `handed_on` means that another task inherits this task's due date.
         tx.emit(TaskCancelled(**facts, reason=reason, handed_on=task_id in instance.handed_on))
 
 

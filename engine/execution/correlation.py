@@ -1,7 +1,11 @@
 """Routes a message to one receiver and a signal to all. Each delivery is a job with its own transaction.
 
-A message goes to the oldest wait with its name and key, or else to the oldest wait that accepts any key, or else to the
+A wait is a point at which an instance waits for a message or signal, and a subscription is its row. A message goes to
+the oldest wait with its name and correlation key, or else to the oldest wait that accepts any key, or else to the
 newest version of a process that it starts. Otherwise it is buffered until it expires.
+
+A message with a tenant reaches only that tenant's instances, and never a process that the application has marked as
+protected. In the SQL statements, `run` is an instance's ID and `besides` is an instance to ignore.
 
 Publishing and subscribing take the same lock on (name, key), so that a message and a wait that arrive together cannot
 miss each other. A transaction without a key locks the name exclusively, and one with a key takes a shared lock on the
@@ -175,7 +179,10 @@ def publish(
     message_id: str | None = None,
     tenant: str = "",
 ) -> AnyRow:
-    """Publish a message and hand it to its receiver. A delivered or still buffered message keeps its `message_id`.
+    """Publish a message and schedule its delivery.
+
+    `message_id` is the sender's ID for detecting duplicates. If a delivered or still buffered message has the same ID,
+    name, key and tenant, that message is returned and nothing is published.
 
     Returns:
         The row of `bpm_message`.
@@ -285,7 +292,7 @@ def start_next_by_message(tx: Transaction, name: str, key: str, *, besides: int)
 
 
 def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, tenant: str = "") -> bool:
-    """Return whether an instance other than `besides` was started by this message name and key and has not ended."""
+    """Return whether an instance that was started by this message name and key has not ended yet."""
     values = {"name": name, "key": key, "besides": besides, "tenant": tenant}
     return bool(key) and tx.connection.execute(_RUNNING, values).first() is not None
 
@@ -293,7 +300,7 @@ def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, te
 def broadcast(
     tx: Transaction, name: str, variables: Mapping[str, object], *, besides: int | None = None, tenant: str = ""
 ) -> int:
-    """Send a signal to all subscribed instances except `besides`, and to the start events with its name.
+    """Send a signal to the subscribed instances and to the start events with its name.
 
     Returns:
         The number of receivers.

@@ -1,4 +1,7 @@
-"""Converts decision results to the formats of the Java engines: a row per matching rule, an entry per output."""
+"""Converts a decision's result to the shape that a diagram made for a Java engine asks for.
+
+Those engines, such as Camunda 7, treat a result as one row per matching rule, with one entry per output column.
+"""
 
 from __future__ import annotations
 
@@ -6,10 +9,15 @@ from typing import Final
 
 from engine.decisions import Outcome
 
+# A list of all rows.
 ROWS: Final = "resultList"
+# The only row.
 ROW: Final = "singleResult"
+# A list with the only entry of each row.
 ENTRIES: Final = "collectEntries"
+# The only entry of the only row.
 ENTRY: Final = "singleEntry"
+# One variable per output column, which holds a list if the result is a list.
 VARIABLES: Final = "variables"
 
 _MULTI_HIT_POLICIES: Final = ("COLLECT", "RULE ORDER", "OUTPUT ORDER")

@@ -1,6 +1,7 @@
 """Evaluates the decisions of business rule tasks.
 
-This module finds a decision's version by the task's binding, and prepares the trace for the audit log.
+The task's binding selects the decision's version: the one deployed with the process (`deployment`), the newest with a
+given tag (`versionTag`), or else the newest. This module also prepares the trace for the audit log.
 """
 
 from __future__ import annotations
@@ -39,6 +40,7 @@ _VERSIONS: Final = (
     .where(_DECISION.key == bindparam("key"))
     .order_by(_DECISION.version.desc())
 )
+# DMN files are stored with the kind "other" among the files of a process version.
 _BUNDLED: Final = select(_BUNDLE_FILE.name, _BUNDLE_FILE.sha256).where(
     _BUNDLE_FILE.definition_id == bindparam("definition"), _BUNDLE_FILE.kind == "other"
 )

@@ -1,4 +1,8 @@
-"""Resolves the due and follow-up dates in a task's diagram to timestamps, using the application's calendar."""
+"""Resolves the due and follow-up dates in a task's diagram to timestamps, using the calendar.
+
+A `Wait` is the interpreter's description of the task that is about to open. Its `resumed` is set if an administrator's
+repair makes the task continue an earlier one.
+"""
 
 from __future__ import annotations
 

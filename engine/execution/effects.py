@@ -1,4 +1,8 @@
-"""Turns the effects of one interpreter step into an instance's database rows, audit entries and events."""
+"""Turns the effects of one interpreter step into an instance's rows, audit entries and events.
+
+A step runs an instance up to its next waits, such as user tasks, timers and messages. The interpreter writes nothing
+itself. It returns effects, such as "this element was entered" or "this wait was opened".
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter import contract
 from engine.states import InstanceState, JobKind
 
+# Takes a wait's ID and the name of the state part that stores it, and returns the variables in its scope.
 VisibleVariables = Callable[[str, str], Mapping[str, object]]
 _PATH_EFFECTS: Final = frozenset(
     {contract.ElementEntered, contract.ElementLeft, contract.FlowTaken, contract.VariableChanged}
@@ -40,6 +45,7 @@ class EffectWriter:
         self._closed: dict[str, contract.WaitClosed] = {}
         self._ended: contract.InstanceEnded | None = None
         self._result = ""  # The serialised final variables, if the instance has ended.
+        # The due time and follow-up time of each new task, by wait ID.
         self._due: dict[str, tuple[dt.datetime | None, dt.datetime | None]] = {}
 
     def prepare(self, visible: VisibleVariables) -> None:
@@ -62,6 +68,7 @@ class EffectWriter:
                 continue
             check_candidates(self._instance, wait)
             if wait.resumed is not None and wait.resumed.moments is not None:
+                # The new task inherits the due date of the earlier task that it resumes.
                 self._instance.handed_on.add(wait.resumed.task)
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
                 variables = visible(wait.id, wait.part)
@@ -185,6 +192,7 @@ class EffectWriter:
     def _notify_parent(self) -> None:
         """Report escalations and the instance's end to its parent in one job. Out of order, one would be lost."""
         instance = self._instance
+        # The payload's keys are stored: `told` has the reports, and `handed` has an escalation's or error's variables.
         reports: list[dict[str, object]] = [
             {"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables}
             for effect in self._actions

@@ -1,4 +1,8 @@
-"""Records when tokens enter and leave elements, if `EngineConfig.element_instances` is set."""
+"""Records when tokens enter and leave elements, if `EngineConfig.element_instances` is set.
+
+Each visit of a token to an element is one row, called an element instance. In the SQL statements, the parameter `run`
+is the process instance's ID.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,7 @@ def _upserts(*columns: str) -> dict[str, Prepared]:
     return statements
 
 
-# A row can already exist: its token was parked, or an undo has freed the token's ID.
+# A row can already exist, because its token failed and is retried, or because an undo has freed the token's ID.
 _ENTER: Final = _upserts("element_id", "name", "kind", "state", "ended_at", "started_at")
 _RESUME: Final = _upserts("element_id", "name", "kind", "state", "ended_at")
 
@@ -60,7 +64,7 @@ def record(instance: LockedInstance, effects: Sequence[Effect]) -> None:
 def replace_active(
     instance: LockedInstance, active: Sequence[ElementEntered], *, among: Collection[str] | None = None
 ) -> None:
-    """Make these visits active, and cancel the other active ones. `among` limits this to some tokens."""
+    """Make these visits active, and cancel the other active ones, or only those of `only_tokens`."""
     tx = instance.tx
     if not tx.config.element_instances:
         return

@@ -24,7 +24,11 @@ log = EventLog(__name__)
 
 
 class HandlerCalls:
-    """Calls the handlers of one step. As a context manager, it rolls back their writes if the step fails."""
+    """Calls the handlers of one step. As a context manager, it rolls back their writes if the step fails.
+
+    `facts` has the instance's IDs, business key and diagram for the handlers. `refusal` returns the reason why the
+    instance may not use a job type, or an empty string.
+    """
 
     def __init__(self, tx: Transaction, facts: Mapping[str, Any], refusal: Callable[[str], str] | None = None) -> None:
         self._refusal = refusal

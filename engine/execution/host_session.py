@@ -91,6 +91,7 @@ class HostSession(Session):
 
     is_lent = False  # True inside a handler, whose rollback would also undo the action that triggered it.
     place: StepLocation | Event | None = None  # The running handler's location, or the listener's event.
+    # The audit entries that `attest` has queued.
     attested: tuple[_PendingAuditEntry, ...] = ()
     follow_ups: Mapping[Hashable, Callable[[Any], None]] = MappingProxyType({})
 

@@ -1,4 +1,8 @@
-"""Opens and resolves incidents, and maintains each instance's count of open incidents."""
+"""Opens and resolves incidents, and maintains each instance's count of open incidents.
+
+An incident records a failure that needs an administrator. In the SQL statements, the parameter `run` is the instance's
+ID. An actor's `capacity` is the position in which they act.
+"""
 
 from __future__ import annotations
 

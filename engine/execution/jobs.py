@@ -1,4 +1,8 @@
-"""Writes the job rows for work that a step defers to a timer, an external worker or the next transaction."""
+"""Writes the job rows for work that is left to a timer, an external worker or the next transaction.
+
+A continuation job resumes an instance whose step did not finish in one transaction. A parked token is one that failed
+at an element and has its own retry job. In the SQL statements, `run` is an instance's ID and `key` is a job's ID.
+"""
 
 from __future__ import annotations
 

@@ -42,7 +42,8 @@ class Deployed:
     model: ProcessModel
     xml: bytes | None = None  # None for a draft
     forms: dict[str, bytes] = field(default_factory=dict)
-    protected: dict[str, frozenset[str]] = field(default_factory=dict)  # by element, see `reserved.protected_at`
+    # The variables that each element must not overwrite, cached by element ID.
+    protected: dict[str, frozenset[str]] = field(default_factory=dict)
     jobs_see_scope: bool = True  # whether a job with input mappings also gets the other variables in scope
 
 

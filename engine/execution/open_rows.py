@@ -1,4 +1,8 @@
-"""Reads an instance's open tasks, jobs, subscriptions, incidents and child instances."""
+"""Reads an instance's open tasks, jobs, subscriptions, incidents and child instances.
+
+Such a row belongs to a wait, which is a point at which the instance waits. A `CONTINUE` job with a `wait_id` retries a
+parked token, which is one that failed at an element.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Writes the rows of new wait states: tasks, candidates, timers, external jobs, subscriptions and child starts."""
+"""Writes the rows for the points at which an instance has begun to wait.
+
+The interpreter describes each point as a `Wait`. Depending on its kind, it becomes a user task, a timer job, an
+external job, a subscription to a message or signal, or a job that starts a child instance. The column `part` names the
+part of the instance's stored state that contains the waiting token.
+"""
 
 from __future__ import annotations
 
@@ -100,6 +105,7 @@ def _record_task_created(tx: Transaction, instance: LockedInstance, wait: Wait, 
     instance.record("task_created", wait.element_id, details)
     facts = {**instance_event_fields(tx, instance), **task_event_fields(row)}
     properties = instance.deployed.process.elements[wait.element_id].properties
+    # A task that resumes an earlier one inherits either its due times (`moments`) or the start of its period.
     if (resumed := wait.resumed) is not None:
         facts |= {"resumes": resumed.task} if resumed.moments is not None else {"counted_from": resumed.since}
     tx.emit(TaskCreated(**facts, due_date=wait.due_date, properties=properties))

@@ -1,4 +1,9 @@
-"""Protects decision steps, such as approvals, and their result variables from being bypassed or overwritten."""
+"""Protects decision steps, such as approvals, and their results from being bypassed or overwritten.
+
+The application identifies these steps through its `Reserved` port. A decision's subject is what is decided on, such as
+a document. A recording step is an automatic step that records a decision. `calls` are the IDs of the call activities
+that lead to decision steps.
+"""
 
 from __future__ import annotations
 
@@ -41,13 +46,14 @@ def expect_ordinary_task(tx: Transaction, definition_id: int, element_id: str) -
 
 
 def protected_at(instance: LockedInstance, element_id: str) -> frozenset[str]:
-    """Return the results of other steps' decisions that variables delivered to an element would overwrite."""
+    """Return the variables that data sent to an element must not set, as they hold other steps' decisions."""
     if (reserved := instance.tx.ports.reserved) is None:
         return frozenset()
     process = instance.deployed.process
     protected_by_element = instance.deployed.protected
     if element_id not in protected_by_element:
         element = process.elements[element_id]
+        # Output mappings keep submitted variables out of the process, unless `brings_all` is set.
         steps = reserved.steps(process) if element.brings_all or not element.outputs else {}
         names = frozenset(name for written in steps.values() for name in written)
         protected_by_element[element_id] = names.difference(steps.get(element_id, ()))

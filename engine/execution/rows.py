@@ -87,6 +87,7 @@ def job_view(row: Columns, *, with_variables: bool = True) -> Job:
         lock_owner=row["lock_owner"],
         lock_until=row["lock_until"],
         error=row["error"],
+        # A wait's ID starts with the ID of its token.
         token=(row["wait_id"] or "").partition(":")[0] or None,
         variables=codec.from_json(payload.get("variables", {})) if with_variables else {},
         headers=codec.from_json(payload.get("headers", {})),

@@ -1,5 +1,8 @@
 """Finds an instance's steering variables, from which it computes who performs a step.
 
+Whoever can set such a variable can choose who gets a task, so some callers are not allowed to. A variable from which a
+steering variable is computed is also a steering variable.
+
 The search follows names through mappings, scripts, decisions, calls and messages. It ignores scopes and the order of
 steps, so it can find more variables than really matter. It does not follow the conditions of gateways.
 """
@@ -43,6 +46,7 @@ def steering_variables(instance: LockedInstance, written: Collection[str]) -> se
     decisions = {element.decision for element in elements if element.decision}
     candidates = {*written, *(_root(target) for target, _source in assignments if target)}
     candidates.update(_root(decision.result_variable) for decision in decisions if decision.result_variable)
+    # Add the sources of the names found so far, until no new name appears.
     count = 0
     while len(names) > count:
         count = len(names)
@@ -57,6 +61,7 @@ def steering_variables(instance: LockedInstance, written: Collection[str]) -> se
 
 def steering_results(element: Element, steering: set[str]) -> set[str]:
     """Return the names in a task's result that reach a steering variable. Output mappings discard the others."""
+    # With `brings_all`, every result becomes a variable. `keeps` are further mappings from the element's message.
     if not element.outputs or element.brings_all or element.multi_instance or element.keeps:
         return steering
     return {name for output in element.outputs if _may_set(output.target, steering) for name in names_in(output.source)}

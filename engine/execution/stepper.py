@@ -1,4 +1,7 @@
-"""Drives the interpreter: loads an instance, applies an action, runs to the next waits and stores the effects.
+"""Drives the interpreter: loads an instance, applies an action, runs it and stores the effects.
+
+One such pass is a step. It ends when every token has reached a wait, such as a user task or timer, or when it has run
+the number of elements that its budget allows. In the SQL statements, `run` is the instance's ID.
 
 No other module drives the interpreter. A failed step leaves no changes, because the interpreter is discarded and the
 handlers' writes are rolled back. The step is then repeated without the token that failed. That token is "parked" at the
@@ -101,10 +104,10 @@ def begin(
     """
     model = instance.deployed.model
 
-    def make(context: StepContext, _parts: ProcessState) -> LoadedProcess:
+    def create_process(context: StepContext, _parts: ProcessState) -> LoadedProcess:
         return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
 
-    _run_step(_Step(instance, make, submitted=variables), keep=keep)
+    _run_step(_Step(instance, create_process, submitted=variables), keep=keep)
 
 
 def advance(
@@ -137,14 +140,14 @@ def advance(
     """
     model = instance.deployed.model
 
-    def make(context: StepContext, state: ProcessState) -> LoadedProcess:
+    def create_process(context: StepContext, state: ProcessState) -> LoadedProcess:
         process = kind.load(model, state, context)
         action(process)
         return process
 
     step = _Step(
         instance,
-        make,
+        create_process,
         part=part,
         submitted=submitted or {},
         handled=handled,
@@ -229,6 +232,7 @@ def tokens(tx: Transaction, instance_id: int, definition_id: int | None = None) 
             since=tasks[token].created_at if token in tasks else None,
             kind=str(kind),
             items=process.items_of(token),
+            # `whole` marks the token that wraps all repetitions of an activity.
             whole=process.is_whole(token),
             task=str(tasks[token].id) if token in tasks else None,
         )
@@ -260,7 +264,7 @@ def _load_for_reading(
 
 @dataclass(slots=True)
 class _Step:
-    """The arguments of one step (see `advance`). `make` creates the interpreter and applies the action."""
+    """The arguments of one step (see `advance`), with a function that loads the process and acts on it."""
 
     run: LockedInstance
     make: Callable[[StepContext, ProcessState], LoadedProcess]

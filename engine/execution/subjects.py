@@ -27,6 +27,7 @@ _INSERT_IF_MISSING: Final = {
 def index_subject(tx: Transaction, key: str | None) -> None:
     """Make a business key searchable, and keep any description that the application has already set."""
     if key:
+        # `fold` normalises a text for searching.
         values = {"new_key": key, "new_words": fold(key)}
         _INSERT_IF_MISSING[tx.connection.dialect.name].put(tx.connection, values)
 

@@ -1,8 +1,9 @@
 """Reopens a completed task, and everything that its completion ended, as long as the process has not advanced.
 
-As for a migration, a snapshot is stored next to the instance's state. The part `before-step` is a journal of the
-changed rows, and `before-step:<name>` has the old content of each changed part. The snapshot is deleted when the
-instance ends or migrates, or when another task's snapshot replaces it.
+An instance's state is stored in named parts, and a snapshot adds further parts. The part `before-step` is a journal of
+the changed rows, and `before-step:<name>` has the old content of each changed part. The snapshot is deleted when the
+instance ends or migrates, or when another task's snapshot replaces it. In the SQL statements, `run` is the instance's
+ID.
 
 If a step ends a called instance, the snapshot is stored with the caller's state, and the called instance's parts get
 the prefix `before-step-called:`.
@@ -83,7 +84,9 @@ class ReopenObstacle:
 
     kind: str = ""  # The kind of the action's audit entry.
     element_id: str | None = None
+    # The ID of the person who acted.
     by: str = ""
+    # The position in which that person acted.
     capacity: str = ""
     at: Any = None
 
@@ -156,7 +159,11 @@ def _is_child_done_job(called: LockedInstance, job: Columns) -> bool:
 
 
 def _changes_since(instance: LockedInstance, snapshot: _Snapshot) -> dict[str, Any] | None:
-    """Return a step's row changes and handler calls, or None if they cannot be undone."""
+    """Return a step's row changes and handler calls for the journal, or None if they cannot be undone.
+
+    `tasks`, `jobs` and `dropped` are the tasks, jobs and subscriptions that the step closed. `opened` lists what the
+    instance now waits for, and `worked` lists the calls of the application's handlers.
+    """
     before = snapshot.rows
     after = OpenRows.read(instance.tx, instance.id)
     handler_calls = instance.tx.handler_calls[snapshot.handler_call_count :]
@@ -311,6 +318,7 @@ def _opened_waits(before: OpenRows, after: OpenRows) -> Iterator[tuple[str, str]
 
 
 def _undo_handler_calls(instance: LockedInstance, handler_calls: Sequence[Sequence[Any]]) -> None:
+    """Call the undo function (inverse) that the application supplies for each handler, last call first."""
     tx = instance.tx
     deployed = instance.deployed
     for kind, element_id, variables, headers in reversed(handler_calls):
@@ -340,7 +348,7 @@ def restore_tasks(
     reason: str,
     task_id: int | None = None,
 ) -> None:
-    """Reopen tasks as they were, instead of cancelled ones. `task_id` is the one that the actor asked to reopen."""
+    """Reopen tasks as they were, replacing withdrawn ones. `task_id` is the one that the actor asked for."""
     tx = instance.tx
     tx.connection.execute(_FREE_WAIT_IDS, {"tasks": instead_of, "mark": f"-{instance.revision}"})
     for row in tasks:

@@ -1,4 +1,9 @@
-"""Assigns instances to tenants, and limits what a tenant's messages, signals and calls can reach."""
+"""Assigns instances to tenants, and limits what a tenant's messages, signals and calls can reach.
+
+A tenant is a named group of instances, such as those of one organisation. An isolated instance is confined to its
+tenant, and no tenant can reach a protected process. The application sets the rules in its `Tenancy` port. An instance's
+root is the instance at the top of its chain of callers.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The transaction in which a command runs, with its actor, its timestamp and the instances that it has locked."""
+"""The transaction in which a command runs, with its actor, timestamp and locked instances.
+
+`ports` are the objects that the host application plugs into the engine, such as handlers and event listeners. Each
+instance has an audit chain, in which every entry is hashed together with the previous one.
+"""
 
 from __future__ import annotations
 
@@ -105,6 +109,7 @@ class Transaction:
         """Call a handler, and prevent it from rolling back this transaction."""
         session = self._session
         assert session is not None  # Building the context has created the session.
+        # While the session is lent to a handler, it refuses to roll back.
         session.is_lent = True
         session.place = StepLocation(int(context.instance_id), context.element_id)
         try:
@@ -240,8 +245,10 @@ class LockedInstance:
         self.root_id: int | None = row["root_id"]
         self.message_name: str | None = row["message_name"]
         self.message_key: str | None = row["message_key"]
+        # The tenant to which the instance is confined, or an empty string.
         self.isolated_in: str = row["tenant"] if row["isolated"] else ""
         self.end_reason: str | None = row["end_reason"]
+        # The number of open incidents.
         self.incidents: int = row["incidents"]
         self.variables: str | None = row["variables"]
         self._stored: Columns = row
@@ -250,7 +257,8 @@ class LockedInstance:
         self._history_head: bytes = row["history_head"]
         self.ends_because = ""  # The current command's reason for cancelling tasks, if it gives one.
         self.handed_on: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
-        self.head: bytes | None = None  # The head part of the state, if the command has already read it.
+        # The main part of the serialised state, if the command has already read it.
+        self.head: bytes | None = None
         self._pending_entries: list[dict[str, object]] = []
         self._deployed: Deployed | None = None
 
@@ -347,6 +355,7 @@ class LockedInstance:
         """Update the instance's row. Unchanged columns are skipped, because each can cost an extra index page write."""
         stored = self._stored
         changed = {name: value for name in _SAVED_IF_CHANGED if (value := getattr(self, name)) != stored[name]}
+        # The last signed checkpoint of the audit log (an anchor) no longer covers this instance's chain.
         if stored.get("anchored"):
             changed["anchored"] = False
         values = {

@@ -13,7 +13,10 @@ from engine.ports import Ports
 
 
 def working_day_functions(ports: Ports, session: Callable[[], Session]) -> HostFunctions | None:
-    """Return the working day functions, or None without a calendar. `session` is called only when one is used."""
+    """Return the working day functions, or None without a calendar.
+
+    `session` is called only when a function is used. `unit` is the organisational unit whose holidays apply.
+    """
     calendar = ports.working_days
     if calendar is None:
         return None

@@ -1,4 +1,8 @@
-"""Compiles FEEL names, function definitions and calls to closures."""
+"""Compiles FEEL names, function definitions and calls to closures.
+
+A closure takes the scope of variables and returns the expression's value. `build` compiles a child node. Every scope
+refers to the current evaluation, which counts steps towards a limit.
+"""
 
 from __future__ import annotations
 
@@ -18,19 +22,19 @@ from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 Build = Callable[[Node], Closure]
 
 
-def name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - every rule is called so
+def name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - all compilers have this signature
     """Compile a name, which gives its value in the innermost scope that has it, a built-in function, or null."""
     identifier = node.name
     builtin = BUILTINS.get(identifier)
 
-    def run(scope: Scope | None) -> Value:
+    def evaluate(scope: Scope | None) -> Value:
         while scope is not None:
             if identifier in scope.names:
                 return scope.names[identifier]
             scope = scope.outer
         return builtin
 
-    return run
+    return evaluate
 
 
 def function_of(node: tree.FunctionOf, build: Build) -> Closure:
@@ -44,7 +48,7 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
     typed = any(kind is not None for kind in kinds)
     function_type = type_of_function(node)
 
-    def run(scope: Scope) -> Function:
+    def evaluate(scope: Scope) -> Function:
         def call_body(evaluation: Evaluation, values: list[Value]) -> Value:
             evaluation.spend(cost)
             if typed:
@@ -56,7 +60,7 @@ def function_of(node: tree.FunctionOf, build: Build) -> Closure:
 
         return Function(names, call_body, type=function_type)
 
-    return run
+    return evaluate
 
 
 def _coerce_arguments(values: Sequence[Value], kinds: Sequence[FeelType | None]) -> list[Value] | None:
@@ -75,6 +79,7 @@ def _coerce_arguments(values: Sequence[Value], kinds: Sequence[FeelType | None])
 def call(node: tree.Call, build: Build) -> Closure:
     """Compile a call, which gives null if the callee is not a function or the arguments do not match."""
     if isinstance(node.function, tree.Name):
+        # The only special form is `is defined`, which needs its argument unevaluated.
         if node.function.name in SPECIAL_FORMS:
             return _is_defined(node, build)
         callee = _function_named(node.function.name)
@@ -86,41 +91,41 @@ def call(node: tree.Call, build: Build) -> Closure:
     if len(arguments) == 1:
         return _call_with_one_argument(callee, arguments[0])
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         values = [argument(scope) for argument in arguments]
         return invoke(function, values, scope.run)
 
-    return run
+    return evaluate
 
 
 def _call_with_one_argument(callee: Closure, argument: Closure) -> Closure:
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         if type(function) is Function and function.variadic:
             return function.call(scope.run, [argument(scope)])
         return invoke(function, [argument(scope)], scope.run)
 
-    return run
+    return evaluate
 
 
 def _call_by_name(callee: Closure, arguments: list[Closure], names: tuple[str, ...]) -> Closure:
     if len(set(names)) < len(names):
         return lambda _: None
 
-    def run(scope: Scope) -> Value:
+    def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         values = {name: argument(scope) for name, argument in zip(names, arguments, strict=True)}
         return invoke_by_name(function, values, scope.run)
 
-    return run
+    return evaluate
 
 
 def _function_named(function_name: str) -> Closure:
     """Compile a function lookup that skips other values, so that a form field `count` does not hide `count()`."""
     builtin = BUILTINS.get(function_name)
 
-    def run(scope: Scope | None) -> Value:
+    def evaluate(scope: Scope | None) -> Value:
         start = scope
         while scope is not None:
             if function_name in scope.names:
@@ -133,7 +138,7 @@ def _function_named(function_name: str) -> Closure:
             return _wrap_host_function(host_functions[function_name])
         return builtin
 
-    return run
+    return evaluate
 
 
 def _wrap_host_function(function: Callable[..., Any]) -> Function:
@@ -163,11 +168,11 @@ def _is_defined(node: tree.Call, build: Build) -> Closure:
 
 
 def _has_name(identifier: str) -> Closure:
-    def run(scope: Scope | None) -> bool:
+    def evaluate(scope: Scope | None) -> bool:
         while scope is not None:
             if identifier in scope.names:
                 return True
             scope = scope.outer
         return False
 
-    return run
+    return evaluate

@@ -21,6 +21,7 @@ Items = Sequence[Value]
 def _register_aggregate(name: str, function: Callable[..., Value]) -> None:
     """Register a function so that it accepts either one list or the items as separate arguments."""
     LIBRARY.add(name, "list: list")(function)
+    # A built-in function whose first parameter is named `run` receives the current evaluation.
     if next(iter(function.__annotations__)) == "run":
         LIBRARY.add(name, "*items: Any")(lambda run, *items: function(run, list(items)))
     else:

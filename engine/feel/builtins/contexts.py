@@ -1,4 +1,7 @@
-"""FEEL functions for contexts (DMN 1.5, 10.3.4.9)."""
+"""FEEL functions for contexts, which are FEEL's dictionaries (DMN 1.5, 10.3.4.9).
+
+A parameter named `run` receives the current evaluation, and `run.spend` counts work towards its step limit.
+"""
 
 from __future__ import annotations
 

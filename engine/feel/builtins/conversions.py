@@ -1,4 +1,9 @@
-"""FEEL functions that convert between types (DMN 1.5, 10.3.4.1)."""
+"""FEEL functions that convert between types (DMN 1.5, 10.3.4.1).
+
+`LIBRARY.add` registers an overload under its FEEL name and parameters. A parameter named `run` receives the current
+evaluation, and `run.spend` counts work towards its step limit. A `FarMoment` is a date and time whose year is outside
+Python's range.
+"""
 
 from __future__ import annotations
 
@@ -181,7 +186,7 @@ def _literal(node: Node) -> Value:
 
 @dataclass(frozen=True, slots=True)
 class Notation:
-    """The syntax for formatting lists and contexts. `name` formats a key, and `plain` formats a scalar value."""
+    """The syntax for formatting lists and contexts."""
 
     comma: str
     colon: str
@@ -263,6 +268,7 @@ def _quoted(text: str) -> str:
 
 
 def _format_range(value: Range, run: Evaluation, notation: Notation, depth: int) -> Iterator[str]:
+    # A range that was written as a comparison, such as `(< 5)`, has its operator in `sign`.
     if value.sign is not None:
         yield f"({value.sign} "
         yield from format_parts(value.start if value.end is None else value.end, run, notation, depth + 1)

@@ -1,4 +1,7 @@
-"""FEEL functions from Camunda 8 for data exchange formats: JSON, Base64 and timer cycles."""
+"""FEEL functions from Camunda 8 for data exchange formats: JSON, Base64 and timer cycles.
+
+A parameter named `run` receives the current evaluation, and `run.spend` counts work towards its step limit.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""FEEL list functions (DMN 1.5, 10.3.4.4 and 10.3.4.8). Positions count from 1, or backwards from -1."""
+"""FEEL list functions (DMN 1.5, 10.3.4.4 and 10.3.4.8). Positions count from 1, or backwards from -1.
+
+A parameter named `run` receives the current evaluation, and `run.spend` counts work towards its step limit.
+"""
 
 from __future__ import annotations
 
@@ -109,6 +112,7 @@ def distinct(run: Evaluation, items: Items) -> list[Value]:
     for item in items:
         if type(item) in (str, bool, int):
             key = (type(item), item)
+            # An `int` can also equal an earlier `Decimal`, which is not in the set.
             if key in seen_scalars or (type(item) is int and _among(run, item, unique_items)):
                 continue
             seen_scalars.add(key)

@@ -1,4 +1,7 @@
-"""FEEL functions that use regular expressions: matches, replace, split and extract (DMN 1.5, 10.3.4.3)."""
+"""FEEL functions that use regular expressions: matches, replace, split and extract (DMN 1.5, 10.3.4.3).
+
+A parameter named `run` receives the current evaluation, and `run.spend` counts work towards its step limit.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +32,7 @@ def replace(run: Evaluation, text: str, pattern: str, replacement: str, flags: s
     compiled = compile_pattern(pattern, flags or "")
     if compiled.search("", 0, run.spend) is not None:
         return None  # A pattern that matches the empty string would match endlessly.
+    # With the flag `q`, the replacement is literal text.
     parts = [(replacement, None)] if "q" in (flags or "") else _parse_replacement(replacement, compiled.groups)
     if parts is None:
         return None

@@ -22,6 +22,7 @@ from engine.feel.values import Value, YearsMonthsDuration
 
 LIBRARY: Final = Library()
 
+# The numbers of decimal places that DMN allows.
 _SCALES: Final = range(-6111, 6177)
 _HIGH_PRECISION: Final = Context(prec=400)
 

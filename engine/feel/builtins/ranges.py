@@ -40,6 +40,7 @@ class Incomparable(ValueError):
 def _span(value: Value) -> Span:
     if not isinstance(value, Range):
         return Span(Endpoint(value, 0), Endpoint(value, 0))
+    # `sign` is the operator of a range that was written as a comparison, such as `(< 5)`.
     if value.sign == "!=" or (value.sign is None and (value.start is None or value.end is None)):
         raise Incomparable
     start = Endpoint(value.start, 0 if value.start_included else 1, -1 if value.start is None else 0)

@@ -1,4 +1,7 @@
-"""FEEL string functions (DMN 1.5, 10.3.4.3). Positions count characters from 1, or backwards from -1."""
+"""FEEL string functions (DMN 1.5, 10.3.4.3). Positions count characters from 1, or backwards from -1.
+
+A parameter named `run` receives the current evaluation, and `run.spend` counts work towards its step limit.
+"""
 
 from __future__ import annotations
 

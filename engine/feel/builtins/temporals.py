@@ -59,5 +59,6 @@ def week_of_year(date: dt.date) -> int:
 @LIBRARY.add("last day of month", _DATE)
 def last_day_of_month(date: dt.date) -> dt.date:
     """Return the last day of a date's month."""
+    # The year may be outside Python's range, but the calendar repeats every 400 years.
     last_day: dt.date = day_of(date.year, date.month, calendar.monthrange(2_000 + date.year % 400, date.month)[1])
     return last_day

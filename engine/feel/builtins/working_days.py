@@ -1,4 +1,7 @@
-"""FEEL functions for working days. They extend DMN, and use the calendar that the application supplies."""
+"""FEEL functions for working days. They extend DMN, and use the calendar that the application supplies.
+
+`unit` is the organisational unit, such as a province, whose holidays apply. `run` is the current evaluation.
+"""
 
 from __future__ import annotations
 
