@@ -194,7 +194,7 @@ class _ChainWalk:
         self.at = 0
         self._head = GENESIS
         self._marks = marks
-        # The recomputed hash of each entry that differs from its stored hash.
+        # The recomputed hash of each entry that differs from its stored hash, by sequence number.
         self._changed: dict[int, str] = {}
         self._attested: dict[int, str] = {}  # The hash that each entry must have after an attested erasure.
         self._since = since

@@ -220,7 +220,8 @@ def _with_output_ranks(table: _Table, xml: etree._Element, reader: CellReader) -
     """
     if table.policy.hit not in RANKED_POLICIES:
         return table
-    variable = None if len(table.outputs) > 1 or (owner := xml.getparent()) is None else child(owner, "variable")
+    owner = None if len(table.outputs) > 1 else xml.getparent()
+    variable = None if owner is None else child(owner, "variable")
     result_type = None if variable is None else variable.get("typeRef")
     ranks = [
         output.rank or _rank(reader.types.allowed_values(column.get("typeRef") or xml.get("typeRef") or result_type))
