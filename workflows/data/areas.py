@@ -1,4 +1,7 @@
-"""Area codes, and the dates on which areas were split. A renamed area keeps its code."""
+"""Area codes, and the dates on which areas were split. A renamed area keeps its code.
+
+A province has a code such as "TH-50". Its districts have four digits ("5003") and its tambons (subdistricts) six.
+"""
 
 from __future__ import annotations
 

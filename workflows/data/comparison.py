@@ -1,4 +1,9 @@
-"""Decides whether each observation is new, a revision, a disagreement between sources, or nothing new."""
+"""Decides whether each observation is new, a revision, a disagreement between sources, or nothing new.
+
+An observation is an incoming value for one period of a statistical series. The catalogue never overwrites a value: each
+change adds a version, which belongs to a batch of values from one source. A jump is a more than tenfold change, which
+suggests a wrong unit.
+"""
 
 from __future__ import annotations
 
@@ -43,42 +48,46 @@ class ObservationComparer:
         self._batch_ids: dict[str, int] = {}
         self._seen: dict[TargetSeries, dict[str, tuple[Version, ...]]] = defaultdict(dict)
         self._cells: dict[TargetSeries, dict[str, Sequence[Version]]] = {}
+        # Caches the sorted (period, number) pairs of each series.
         self._numbers: dict[int, list[tuple[str, str]]] = {}
 
     def add(self, observation: Observation, target: TargetSeries) -> None:
         """Compare an observation, add the outcome to `changes` and queue any new version in `pending`."""
-        established = ESTABLISHED.get(target.area)
-        if established and observation.number == 0 and first_day(observation.period, target.kind) < established:
+        # A zero from before the area existed means "no data".
+        established_on = ESTABLISHED.get(target.area)
+        if established_on and observation.number == 0 and first_day(observation.period, target.kind) < established_on:
             observation = observation._replace(number=None, missing=Missing.NO_DATA)
             self.changes.zeros_before_area += 1
-        if (cells := self._cells.get(target)) is None:
-            cells = self._cells[target] = dict(self.history.series[target.id])
-        versions = cells.get(observation.period, ())
-        seen = self._seen[target]
+        if (versions_by_period := self._cells.get(target)) is None:
+            versions_by_period = self._cells[target] = dict(self.history.series[target.id])
+        versions = versions_by_period.get(observation.period, ())
+        incoming_by_period = self._seen[target]
         new = self._build_version(observation, target, len(versions) + 1)
-        earlier = seen.get(observation.period, ())
-        seen[observation.period] = reported = (new,)
+        earlier = incoming_by_period.get(observation.period, ())
+        incoming_by_period[observation.period] = reported = (new,)
         current = current_of(versions) if versions else None
         outcome = RecordingOutcome.NEW
-        before = None
+        current_number = None
         source = ""
         if current is not None:
-            repeated = self._outcome_of_repeat(new, earlier) if earlier else None
-            seen[observation.period] = earlier if repeated else earlier + reported
-            corrects = observation.by_owner and current.number is not None and new.number not in {None, current.number}
-            outcome = repeated or (
-                RecordingOutcome.REVISED if corrects else self._decide_outcome(new, current, versions)
+            repeat_outcome = self._outcome_of_repeat(new, earlier) if earlier else None
+            incoming_by_period[observation.period] = earlier if repeat_outcome else earlier + reported
+            is_owner_correction = (
+                observation.by_owner and current.number is not None and new.number not in {None, current.number}
             )
-            before = None if current.number is None else Decimal(current.number)
+            outcome = repeat_outcome or (
+                RecordingOutcome.REVISED if is_owner_correction else self._decide_outcome(new, current, versions)
+            )
+            current_number = None if current.number is None else Decimal(current.number)
             source = self.history.batches[current.batch_id].source
             if outcome is RecordingOutcome.DISAGREES:
                 new = new._replace(kind=VersionKind.ALTERNATIVE.value)
-        jump = None
+        jump_from = None
         if outcome in _STORED_OUTCOMES:
-            cells[observation.period] = (*versions, new) if versions else reported
+            versions_by_period[observation.period] = (*versions, new) if versions else reported
             self.pending.append((target, new))
-            jump = self._find_jump_origin(observation, target.id) if target.id else None
-        self.changes.items.append(ObservationChange(observation, outcome, before, source, jump))
+            jump_from = self._find_jump_origin(observation, target.id) if target.id else None
+        self.changes.items.append(ObservationChange(observation, outcome, current_number, source, jump_from))
 
     def _build_version(self, observation: Observation, target: TargetSeries, version: int) -> Version:
         """Validate an observation and convert it into an unsaved version."""
@@ -127,6 +136,7 @@ class ObservationComparer:
             return RecordingOutcome.UNCHANGED
         if new.number is None:
             if current.number is not None:
+                # The stored number is kept, because only a manual entry can remove it.
                 return RecordingOutcome.KEPT
             return (
                 RecordingOutcome.UNCHANGED

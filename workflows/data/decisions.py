@@ -1,6 +1,8 @@
 """Commands that choose between sources, undo batches and withdraw series.
 
-All of them append versions and delete nothing.
+The data catalogue keeps every version of a value, so these commands append versions and delete nothing. A batch groups
+the versions that were recorded together, for example from one file. Each command is logged as a batch too, which the
+new versions refer to as `decision_id`. A cell is one period of one series.
 """
 
 from __future__ import annotations
@@ -143,11 +145,14 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
     if not catalogues:
         return 0
     catalogue = catalogues.pop()
+    # All batches must belong to one catalogue.
     if catalogues or not access.may_read(catalogue):
         raise MeasureNotFound
     lock_catalogue(session, catalogue)
-    ids = set(batch_ids) - set(session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(batch_ids))))
-    series = select(SeriesValue.series_id).where(SeriesValue.batch_id.in_(ids)).distinct()
+    batch_ids_to_undo = set(batch_ids) - set(
+        session.scalars(select(Batch.undoes_id).where(Batch.undoes_id.in_(batch_ids)))
+    )
+    series = select(SeriesValue.series_id).where(SeriesValue.batch_id.in_(batch_ids_to_undo)).distinct()
     measure_ids = select(Series.measure_id).where(Series.id.in_(series))
     measures = list(session.scalars(select(Measure).where(Measure.id.in_(measure_ids))))
     for measure in measures:
@@ -155,9 +160,12 @@ def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.
     origin = ObservationOrigin(Channel.UNDO, note=note)
     undo_batch_ids = {
         batch_id: add_batch(session, catalogue, origin, actor=actor, now=now, undoes_id=batch_id)
-        for batch_id in sorted(ids)
+        for batch_id in sorted(batch_ids_to_undo)
     }
-    rows = [after._replace(decision_id=undo_batch_ids[before.batch_id]) for before, after in undo_changes(session, ids)]
+    rows = [
+        after._replace(decision_id=undo_batch_ids[before.batch_id])
+        for before, after in undo_changes(session, batch_ids_to_undo)
+    ]
     append_versions(session, rows)
     _archive_emptied(session, measures, actor, now)
     expiry.refresh(session, measures, now)
@@ -218,8 +226,8 @@ def _find_disagreement(history: SeriesVersionHistory, versions: Sequence[Version
         for version in versions
         if version.kind == VersionKind.CHOSEN and not history.batches[version.batch_id].undone
     ]
-    settled = choices[-1].version if choices else 0
-    is_open = any(report.kind == VersionKind.ALTERNATIVE and report.version > settled for report in others)
+    last_choice_version = choices[-1].version if choices else 0
+    is_open = any(report.kind == VersionKind.ALTERNATIVE and report.version > last_choice_version for report in others)
     return Disagreement(current.series_id, current.period, [current, *others], len(versions), is_open)
 
 

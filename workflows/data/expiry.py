@@ -1,4 +1,8 @@
-"""Calculates when the next value of a measure is expected, and when its latest value expires."""
+"""Calculates when the next value of a measure is expected, and when its latest value expires.
+
+A measure is a statistic in the data catalogue of a province or cluster. Its next value is expected a publication delay
+after the next period ends. After a further grace period, the measure counts as expired (overdue).
+"""
 
 from __future__ import annotations
 
@@ -39,6 +43,7 @@ class _SeriesWithValues(NamedTuple):
     id: int
     measure_id: int
     area: str
+    # The code of the area that contains this series' area or place.
     within: str
     period_kind: str
     latest_period: str
@@ -102,19 +107,23 @@ def refresh(session: Session, measures: Sequence[Measure], now: dt.datetime) -> 
 
 def _schedule_next_value(measure: Measure, period_states: set[_PeriodState]) -> None:
     """Set a measure's next period, the day on which its value is expected and the expiry date."""
-    numbered = sorted({period for period, missing, _ in period_states if missing is None})
-    skipped = {period for period, missing, _ in period_states if missing == Missing.NOT_COLLECTED}
+    periods_with_number = sorted({period for period, missing, _ in period_states if missing is None})
+    uncollected_periods = {period for period, missing, _ in period_states if missing == Missing.NOT_COLLECTED}
     promised = [(period, day) for period, _, day in period_states if day is not None]
     kind = measure.period_kind
-    last_settled = max({numbered[-1], *skipped} - {period for period, _ in promised if period > numbered[-1]})
+    last_settled = max(
+        {periods_with_number[-1], *uncollected_periods}
+        - {period for period, _ in promised if period > periods_with_number[-1]}
+    )
     delay = DEFAULT_DELAY_DAYS[kind] if measure.delay_days is None else measure.delay_days
-    gap = measure.every or usual_gap(numbered, kind)
+    # `every` is the number of periods between two values, if the owner has set it.
+    gap = measure.every or usual_gap(periods_with_number, kind)
     # "Not collected" for a year between two surveys does not move the next survey.
-    steps = (ordinal(last_settled, kind) - ordinal(numbered[-1], kind)) // gap + 1
-    period = shift_period(numbered[-1], kind, steps * gap)
-    usual = (period, last_day(period, kind) + dt.timedelta(days=delay))
+    steps = (ordinal(last_settled, kind) - ordinal(periods_with_number[-1], kind)) // gap + 1
+    period = shift_period(periods_with_number[-1], kind, steps * gap)
+    usual_schedule = (period, last_day(period, kind) + dt.timedelta(days=delay))
     measure.next_period, expected_on = min(
-        (promise for promise in promised if promise[0] > last_settled), default=usual
+        (promise for promise in promised if promise[0] > last_settled), default=usual_schedule
     )
     measure.expected_on = expected_on
     measure.expires_on = expected_on + dt.timedelta(days=measure.grace_days)

@@ -1,4 +1,8 @@
-"""Supports entering one value by hand: the series on offer, the value to correct, and typed periods."""
+"""Helpers for the form in which a user enters one statistical value by hand.
+
+A measure is a statistic, and a series holds its values for one area and category. A measure's `catalogue` is the code
+of the province or cluster that keeps it.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,7 @@ _MAX_OFFERED: Final = 300
 
 def offered_series(session: Session, measure: Measure, selected_id: int = 0) -> list[Series]:
     """Return the series to offer: the selected one, those of the catalogue's area, and then others."""
+    # An id outside the range of an SQL integer selects nothing.
     is_selected = Series.id == (selected_id if 0 < selected_id < 2**31 else 0)
     priorities = (
         is_selected,
@@ -56,7 +61,10 @@ def current_value(session: Session, series_id: int, period: str) -> SeriesValue 
 
 
 def typed_period(text: str, kind: str) -> str:
-    """Read a period in either era, such as `2567` or `ธ.ค. 67`. Raise `InvalidPeriod` or `PeriodMismatch`."""
+    """Parse a Buddhist or Common Era period, such as `2567` or `ธ.ค. 67` (December 2567).
+
+    Raise `InvalidPeriod` or `PeriodMismatch` if the text is not a period of this kind.
+    """
     period, rest = split_period(text)
     if rest.strip():
         raise InvalidPeriod(field="period", period=text)

@@ -1,4 +1,9 @@
-"""Finds the measure and series of each observation, and creates those that are missing."""
+"""Finds the measure and series of each observation, and creates those that are missing.
+
+An observation is an incoming value. A measure is a statistic in the catalogue of a province or cluster, identified by
+its name and unit. A series holds the measure's values for one area, one set of dimensions (categories such as sex) and
+one kind of period.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +44,9 @@ class TargetSeries:
 
     measure: int | str  # an id, or the name key of a new measure
     area: str
+    # The name of a location that has no area code.
     place: str
+    # The code of the area that contains this area or place.
     within: str
     dimension_key: str
     kind: str

@@ -1,4 +1,8 @@
-"""Adds, edits and archives measures, and logs each change."""
+"""Adds, edits and archives measures, and logs each change.
+
+A measure is one statistic, such as the number of visitors. It belongs to the catalogue of a province or cluster, which
+is identified by that area's code. Its owner is the office that keeps it up to date.
+"""
 
 from __future__ import annotations
 
@@ -38,16 +42,22 @@ class MeasureDescription:
     name: str
     unit: str = ""
     meaning: str = ""
+    # Whether a higher or a lower value is better.
     direction: str = Direction.NONE
     method: str = ""
     method_since: dt.date | None = None
     owner: str = ""
     period_kind: str = PeriodKind.YEAR
+    # The number of periods between two values. None infers it from the data.
     every: int | None = None
+    # The days from the end of a period to the publication of its value.
     delay_days: int | None = None
+    # The further days until a missing value counts as overdue.
     grace_days: int = 30
     discontinued: bool = False
+    # If true, no updates are due.
     reference_only: bool = False
+    # How shorter periods combine into a year. If empty, the name and unit decide.
     aggregation: str = ""
 
 
@@ -108,7 +118,10 @@ def add_measure(
     now: dt.datetime,
     invented: bool = False,
 ) -> Measure:
-    """Add a measure without values. Only the planning office may do this."""
+    """Add a measure without values. Only the planning office may do this.
+
+    `invented` marks demonstration data.
+    """
     access_of(session, actor, now).require_manage(catalogue)
     lock_catalogue(session, catalogue)
     description = validate_description(description, catalogue)
@@ -272,6 +285,7 @@ def _change_row(
         "before": before,
         "after": after,
         "recorded_by": actor.id,
+        # The position in which the actor was working.
         "capacity": actor.capacity,
         "recorded_at": now,
     }

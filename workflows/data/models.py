@@ -1,4 +1,9 @@
-"""The tables of the data catalogue: measures, their series, and append-only values with their sources."""
+"""The tables of the data catalogue: measures, their series, and append-only values with their sources.
+
+Every change to a value adds a version. If two sources disagree, the second number is stored as an "alternative" version
+until the measure's owner makes a choice. A `capacity` column holds the position in which the recording person was
+working.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +65,7 @@ class Measure(Base):
     name: Mapped[Txt]
     unit: Mapped[Txt]  # the unit of measure
     meaning: Mapped[Txt] = mapped_column(default="")
+    # Whether a higher or a lower value is better.
     direction: Mapped[Txt] = mapped_column(default=Direction.NONE)
     method: Mapped[Txt] = mapped_column(default="")
     method_since: Mapped[Day | None]  # the first day of the current method, if it replaced another
@@ -71,6 +77,7 @@ class Measure(Base):
     discontinued: Mapped[bool] = mapped_column(default=False)
     reference_only: Mapped[bool] = mapped_column(default=False, server_default=false())  # No updates are due.
     aggregation: Mapped[Txt] = mapped_column(default="", server_default="")  # If empty, the name and unit decide.
+    # Whether this is demonstration data.
     invented: Mapped[bool] = mapped_column(default=False)
     created_at: Mapped[Moment]
     updated_at: Mapped[Moment]  # the last change to the description or to any value
@@ -145,6 +152,7 @@ class Batch(Base):
 
     id: Mapped[Key]
     catalogue: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
+    # How the batch arrived, as a `Channel`.
     channel: Mapped[Txt]
     source: Mapped[Txt]
     url: Mapped[Txt]
@@ -173,11 +181,14 @@ class SeriesValue(Base):
     series_id: Mapped[Ref] = mapped_column(primary_key=True)
     period: Mapped[Txt] = mapped_column(primary_key=True)
     version: Mapped[int] = mapped_column(primary_key=True)
+    # A `VersionKind`.
     kind: Mapped[Txt]
     number: Mapped[Decimal | None] = mapped_column(ExactDecimal)
+    # The reason why there is no number, as a `Missing`.
     missing: Mapped[Txt | None]
     expected_on: Mapped[Day | None]
     status: Mapped[Txt]
+    # Whether the value arrived after it was due.
     late: Mapped[bool]
     batch_id: Mapped[Ref] = mapped_column(index=True)  # always the source of the number, also in a copy
     decision_id: Mapped[Ref | None]  # the batch of the choice or undo that made this copy

@@ -1,4 +1,8 @@
-"""The input and result types of `recording.preview` and `recording.record`."""
+"""The input and result types for recording values in the statistics catalogue.
+
+`recording.preview` and `recording.record` use them. A measure is one statistic, and a series holds its values for one
+area and one set of dimensions (categories such as sex).
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,9 @@ class Observation(NamedTuple):
     source: str = ""  # replaces the source of the `ObservationOrigin`
     missing: str = Missing.NO_DATA  # applies only without a number
     expected_on: dt.date | None = None
+    # The name of a location that has no area code.
     place: str = ""
+    # The code of the area that contains `place`.
     within: str = ""
     is_total: bool = False
     label: str = ""
@@ -50,9 +56,11 @@ class ObservationOrigin:
     url: str = ""
     file_name: str = ""
     published_on: dt.date | None = None
+    # The id of the import, request or subscription.
     reference: str = ""
     note: str = ""
     due_on: dt.date | None = None  # values recorded after this day are marked as late
+    # Whether this is demonstration data.
     invented: bool = False
 
 
@@ -72,6 +80,7 @@ class ObservationChange(NamedTuple):
 
     observation: Observation
     outcome: RecordingOutcome
+    # The number that was current before, followed by its source.
     before: Decimal | None = None
     before_source: str = ""
     jump_from: Decimal | None = None  # the stored number from which it differs more than tenfold
@@ -102,5 +111,5 @@ class Changes:
 
     @property
     def jumps(self) -> list[ObservationChange]:
-        """The changes that a person must confirm."""
+        """The more than tenfold changes, which a person must confirm."""
         return [change for change in self.items if change.jump_from is not None]

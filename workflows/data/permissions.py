@@ -1,4 +1,8 @@
-"""Who may read and change a data catalogue."""
+"""Who may read and change a data catalogue.
+
+Each province and cluster (a group of provinces) has a catalogue of measures (statistics), identified by its area code.
+A person's `groups` are their positions, each a role at an organisational unit.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,7 @@ class DataAccess(Access):
         return self.system or administers(self.groups) or is_auditor(self.groups)
 
     def may_read(self, catalogue: str) -> bool:
-        """Return whether the person may see the unreleased data of a catalogue."""
+        """Return whether the person may see a catalogue, including data that is not published as open data."""
         return is_catalogue(catalogue) and (self.reads_all or catalogue in self.catalogues)
 
     def may_manage(self, catalogue: str) -> bool:
@@ -65,7 +69,7 @@ def is_catalogue(unit: str) -> bool:
 
 
 def access_of(session: Session, actor: Actor, now: dt.datetime) -> DataAccess:
-    """Return what a person may do in the capacity in which they act."""
+    """Return what a person may do in the position in which they are currently working."""
     return DataAccess.of(session, actor, now)
 
 

@@ -1,4 +1,9 @@
-"""Records values in a catalogue. Imports, requests, subscriptions and manual entry all use this module."""
+"""Records values in the statistics catalogue of a province or cluster.
+
+Imports, requests, subscriptions and manual entry all use this module. An observation is an incoming value of a measure
+(a statistic). Nothing is overwritten: each change adds a version, in one batch for each source. A jump is a more than
+tenfold change.
+"""
 
 from __future__ import annotations
 
@@ -77,6 +82,7 @@ def record(
     append_versions(session, _versions_to_store(matching, comparison, batch_ids, origin, day_of(now)), progress)
     changed = [matching.measures[key] for key in dict.fromkeys(target.measure for target, _ in comparison.pending)]
     for measure in changed:
+        # Any demonstration value marks the whole measure as demonstration data.
         measure.invented |= origin.invented
         if measure.latest_period is None:  # an undo archives the measures that it empties
             set_archived(session, measure, archived=False, actor=actor, now=now)
@@ -132,6 +138,7 @@ def _versions_to_store(
         target: _overdue_period(matching.measures[target.measure], target, today) for target in matching.series.values()
     }
     return [
+        # `row[1:8]` copies the fields from `period` to `status`.
         Version(target.id, *row[1:8], all_late or row.period == overdue[target], batch_ids[row.batch_id])
         for target, row in comparison.pending
     ]

@@ -1,4 +1,8 @@
-"""The arithmetic of yearly sums, means, growth and rates per head."""
+"""The arithmetic of yearly sums, means, growth and rates per head.
+
+A measure is a statistic in the data catalogue, and a series holds its values for one area and category. A break is a
+change in the counting method or the area's boundary, across which numbers are not combined.
+"""
 
 from __future__ import annotations
 

@@ -51,7 +51,7 @@ class Formula(NamedTuple):
 
     @property
     def code(self) -> str:
-        """The identifier of the formula within its series. Sealed editions store it, so its format is fixed."""
+        """The identifier of the formula within its series. Submitted plans store it, so its format is fixed."""
         return f"{self.year_kind}.{self.aggregation}.{self.result}.{self.population_id}"
 
     @property

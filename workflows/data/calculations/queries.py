@@ -1,4 +1,8 @@
-"""Loads the inputs of calculations, and lists the formulas that suit a series. Callers check who may see them."""
+"""Loads the inputs of calculations, and lists the formulas that suit a series.
+
+A formula turns a statistical series into yearly figures, such as sums or growth rates. Released numbers are those
+published as open data. Callers must check who may see the results.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +24,7 @@ from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import public_releases
 from workflows.data.states import Aggregation, Status
 
+# Matches the Thai and English names of a measure that counts the whole population.
 _POPULATION: Final = re.compile(
     r"(?:(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?"
     r"|(?:total[ _])?pop(?:ulation)?)"

@@ -1,6 +1,7 @@
 """Calculates figures from past releases as well as current ones.
 
-This is needed because a sealed plan keeps a figure even if its inputs are revised later.
+A release is a snapshot of a statistic that was published as open data. Past releases matter because a submitted plan
+keeps a figure even if its inputs are revised later.
 """
 
 from __future__ import annotations

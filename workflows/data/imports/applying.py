@@ -1,4 +1,4 @@
-"""Compares an import with its catalogue, and records its values."""
+"""Compares an uploaded table of statistics with the data catalogue, and records its values."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ class ImportComparison:
 
     @cached_property
     def to_review(self) -> list[ObservationChange]:
-        """The values that replace, contradict or jump from a stored one."""
+        """The values that replace or contradict a stored one, or differ from it more than tenfold."""
         return [change for change in self.changes.items if change.outcome in _CHANGING or change.jump_from is not None]
 
     @property
@@ -86,7 +86,11 @@ def apply_import(
     confirmed: bool = False,
     progress: Callable[[int, int], None] | None = None,
 ) -> ImportComparison:
-    """Record the values of an import. `seen` is the fingerprint of its preview, and `confirmed` accepts its jumps."""
+    """Record the values of an import.
+
+    Raise `PreviewOutdated` if the effect no longer matches `preview_fingerprint`. `confirmed` accepts values that
+    differ more than tenfold from the stored ones.
+    """
     require_ready(stored)
     table = DataTable.load(stored.content)
     origin = replace(_build_origin(table.options, stored.name), reference=str(stored.id or ""))

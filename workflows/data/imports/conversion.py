@@ -1,4 +1,8 @@
-"""Converts the series of a statistical table into those of the catalogue."""
+"""Converts the series of an uploaded statistical table into the format of the data catalogue.
+
+The reader supplies an `IndicatorLine` for each series, with a figure for each period. A finding is a warning or error
+for the import preview. The `at` of a figure or finding is its row in the file.
+"""
 
 from __future__ import annotations
 
@@ -60,6 +64,7 @@ def convert(indicators: IndicatorList, notes: SourceNotes, options: DataOptions)
                 unit=line.unit or options.unit,
                 label=line.measure or "",
                 area=area or "",
+                # "รวม" means "total".
                 place="" if area else place or "รวม",
                 within=within or "",
                 dimensions=dict(line.dimensions),

@@ -1,4 +1,7 @@
-"""Reads a file that `exporting` has written, also after it was edited and saved in a spreadsheet program."""
+"""Reads an export of the statistics catalogue back in, even after editing in a spreadsheet program.
+
+The `exporting` module writes these files, with one value per row.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ _TITLE_ROWS: Final = 10
 
 
 class _UnreadableError(Exception):
-    """The cell below the heading in the first argument is invalid."""
+    """A cell is invalid. The first argument is the heading of its column."""
 
 
 def read_export(opened: OpenedFile, options: DataOptions) -> DataTable | None:
@@ -49,6 +52,7 @@ def read_export(opened: OpenedFile, options: DataOptions) -> DataTable | None:
                 texts = (unescape(format_cell_value(value).strip()) for value in row.values)
                 empty_cells = dict.fromkeys([*headings, "name", "unit", "frequency"], "")
                 cells = empty_cells | dict(zip(headings, texts, strict=False))
+                # The column "invented" marks demonstration data.
                 if _is_true(cells, "invented"):
                     options = replace(options, invented=True)
                 try:
@@ -109,6 +113,10 @@ def _read_dimensions(text: str) -> dict[str, str]:
 
 
 def _read_cell(cells: Mapping[str, str]) -> Cell:
+    """Return a row's period and number, followed by its status.
+
+    Without a number, the third item is the day on which the number is expected, or the reason why it is missing.
+    """
     stated = split_period(cells["period"])[0]
     # Excel turns months into dates.
     period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text

@@ -1,4 +1,8 @@
-"""Exports current values with every field that is needed to import them again."""
+"""Exports the current values of the statistics catalogues, with every field needed to import them again.
+
+Each province or cluster has a catalogue, identified by its area code. A measure is one statistic, and a series holds
+its values for one area and category.
+"""
 
 from __future__ import annotations
 
@@ -19,6 +23,7 @@ from workflows.data.periods import is_fiscal
 class ExportedRow(NamedTuple):
     """A current value. The field names are the headings of the CSV file and the keys of the JSON rows."""
 
+    # The full label of the series: the measure's `name` with its dimensions.
     measure: str
     area: str | None
     period: str
@@ -31,11 +36,15 @@ class ExportedRow(NamedTuple):
     version: int
     frequency: str
     fiscal: bool
+    # The reason why there is no value.
     missing: str | None
     expected_on: str | None
+    # The name of a location that has no area code.
     place: str | None
+    # The code of the area that contains this area or place.
     within: str | None
     is_total: bool
+    # Whether this is demonstration data.
     invented: bool
     catalogue: str
     file: str
@@ -48,7 +57,10 @@ class ExportedRow(NamedTuple):
 def exported_rows(
     session: Session, *, area: str = "", catalogue: str = "", with_parts: bool = False, measure_id: int | None = None
 ) -> Iterator[ExportedRow]:
-    """Yield the current values for an operator. `with_parts` includes the areas within a province or district."""
+    """Yield the current values, without checking permissions.
+
+    `include_subareas` adds the areas within a province or district.
+    """
     home_catalogue = _catalogue_of_area(area)
     query = (
         select(

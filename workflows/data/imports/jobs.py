@@ -1,4 +1,4 @@
-"""Applies a large import in the background."""
+"""Applies a large import of statistics in the background, after a user has confirmed its preview."""
 
 from __future__ import annotations
 
@@ -29,9 +29,13 @@ class ApplyImport:
     import_id: int
     revision: int
     person_id: str
+    # The position in which the person was working.
     capacity: str
+    # The office for which the choices about reading the file are remembered.
     office: str
+    # The fingerprint of the preview that the person saw.
     seen: str
+    # Whether the person accepted values that changed more than tenfold.
     confirmed: bool
 
 
@@ -51,8 +55,10 @@ class ImportRunner(QueueRunner[ApplyImport]):
                 return
             require_preview(stored, job.revision)
             if choices_of(stored) and (source := source_of(stored)):
-                reading = interpretation_of(stored)
-                remember(uow.session, job.office, stored.table_kind, source, reading, now=uow.now, import_id=stored.id)
+                interpretation = interpretation_of(stored)
+                remember(
+                    uow.session, job.office, stored.table_kind, source, interpretation, now=uow.now, import_id=stored.id
+                )
             with shared_progress(uow.session, job_key(stored), progress) as report:
                 apply_import(uow, stored, seen=job.seen, confirmed=job.confirmed, progress=report)
 

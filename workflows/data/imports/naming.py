@@ -1,4 +1,8 @@
-"""Gives every series of a file the name of a measure."""
+"""Gives every series of an imported file the name of a measure (the statistic that it reports).
+
+Each series is an `IndicatorLine`. Its `name` is the bare name of the measure, and its `measure` is the full label,
+including categories such as sex.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices
     for sheet, sheet_lines in sheets.items():
         answer = get_chosen_value(choices, Aspect.CONTEXT, MEASURE, sheet)
         user_name = answer if answer and answer != NONE else options.measure
+        # A sheet needs a name if a series has no label, or if all labels are mere categories such as "male".
         if any(not line.measure for line in sheet_lines) or all(
             PART.fullmatch(line.name or line.measure or "") for line in sheet_lines
         ):

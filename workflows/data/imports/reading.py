@@ -1,4 +1,8 @@
-"""Reads a file for a data catalogue. The page, the command and subscriptions share this module."""
+"""Reads an uploaded file for a data catalogue, which holds the statistics of a province or cluster.
+
+The upload page, the command line and subscriptions share this module. Choices are the user's answers on how to read the
+file.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ __all__ = ["DataOptions", "DataReader", "read_file"]
 
 MAX_ROWS_READ_IN_FULL: Final = 20_000
 """From a longer table, only the rows of the catalogue's area are imported by default."""
+# These choices are applied after `read_indicators`, so they are not passed to it.
 _ANSWERED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
 
 
@@ -71,6 +76,7 @@ class DataReader(TableReader):
             return indicators
         interpreter = Interpreter(choices)
         stored = StoredFigures(self._session, self.catalogue, self._options.unit, interpreter)
+        # If a table continues a measure that is stored without the title's subject, read it again under that name.
         if continued := stored.continued_subjects(indicators):
             indicators = self._read_series(source, choices, continued)
         stored.check(indicators.lines)
@@ -84,7 +90,7 @@ class DataReader(TableReader):
         return replace(indicators, interpretation=merged)
 
     def _read_series(
-        self, source: OpenedFile, choices: Choices, without_subject: Collection[str] = ()
+        self, source: OpenedFile, choices: Choices, omitted_subject_keys: Collection[str] = ()
     ) -> IndicatorList:
         from workflows.data.imports.naming import with_names
         from workflows.data.imports.reader import read_indicators
@@ -97,7 +103,7 @@ class DataReader(TableReader):
             province=self.catalogue,
             members=members_of(self.catalogue),
             choices={key: value for key, value in choices.items() if not key.startswith(_ANSWERED_HERE)},
-            without_subject=without_subject,
+            without_subject=omitted_subject_keys,
             other_provinces="skip" if is_large else "read",
         )
         return with_unit_questions(with_names(indicators, self._options, choices), self._options)

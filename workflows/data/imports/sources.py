@@ -1,4 +1,4 @@
-"""Finds the source that a note above or below a table names."""
+"""Finds the publisher that a note such as "Source: ..." above or below an imported table names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Compares a file with what its catalogue holds, so that one subject's values never enter another's series."""
+"""Compares an imported file with the statistics that are already in the catalogue.
+
+This keeps the values of one subject out of the series of another. A subject is the topic from a table's title that is
+added to the names of its measures, as in "yield (rice)". Doubtful matches become questions, which the `Interpreter`
+collects for the user.
+"""
 
 from __future__ import annotations
 
@@ -51,6 +56,7 @@ class _FigurePair(NamedTuple):
 
     @property
     def is_far(self) -> bool:
+        """Whether the numbers differ by a large factor, and by more than a tiny absolute amount."""
         small, large = sorted((abs(self.number), abs(self.stored)))
         return (
             large > small * (_FAR_IN_PERIOD if self.is_same_period else _FAR_IN_YEARS) and large - small > _MIN_FIGURES
@@ -116,14 +122,14 @@ class StoredFigures:
         """
         renamed = [line for line in lines if line.label and line.label != line.name]
         names = {(line.name or "", line.label, line.unit or self._default_unit): None for line in renamed}
-        older = None
+        question_facts = None
         for name, label, unit in islice(names, _MAX_NAME_LOOKUPS):
             if find_measure(self._session, self._catalogue, name, unit):
                 return False
-            measure = older is None and find_measure(self._session, self._catalogue, label, unit)
+            measure = question_facts is None and find_measure(self._session, self._catalogue, label, unit)
             if measure and measure.archived_at is None:
-                older = {"text": name, "other": measure.name}
-        if older is None:
+                question_facts = {"text": name, "other": measure.name}
+        if question_facts is None:
             return False
         pairs = [
             pair for pair in self._pairs(replace(line, name=line.label) for line in renamed) if pair.is_same_period
@@ -141,11 +147,13 @@ class StoredFigures:
         if is_same or _are_far(pairs):
             return self._interpreter.decide(proposal).value == "same"
         return (
-            self._interpreter.ask(replace(proposal, origin=ChoiceOrigin.ASSUMED), "older_name", **older).value == "same"
+            self._interpreter.ask(replace(proposal, origin=ChoiceOrigin.ASSUMED), "older_name", **question_facts).value
+            == "same"
         )
 
     def _pairs(self, lines: Iterable[IndicatorLine]) -> Iterator[_FigurePair]:
         """Yield the figures that have a stored counterpart. The series of the catalogue's own area come first."""
+        # Keep the named series whose first period has a year.
         dated = (line for line in lines if line.name and next(iter(line.figures), (0,))[0])
         sample = sorted(dated, key=lambda line: line.location.province != self._catalogue)[:_MAX_SERIES_COMPARED]
         try:

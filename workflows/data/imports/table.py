@@ -1,4 +1,4 @@
-"""The values of a file as an import stores them between its preview and its application."""
+"""The statistics of an uploaded file, as they are stored between the import's preview and its application."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ class DataOptions:
     published_on: str = ""
     # The `Channel` through which the file arrived.
     how: str = Channel.IMPORT.value
+    # Whether the file holds demonstration data.
     invented: bool = False
     unit_candidates: Sequence[str] = ()  # The reviewer is asked about these if neither the file nor `unit` has a unit.
 
@@ -46,9 +47,12 @@ class TableSeries(NamedTuple):
 
     name: str
     unit: str
+    # The full name, including the dimensions (categories such as sex).
     label: str
     area: str
+    # The name of a location that has no area code.
     place: str
+    # The code of the area that contains `place`.
     within: str
     dimensions: dict[str, str]
     fiscal: bool
@@ -75,6 +79,7 @@ class Example:
 class TableExamples:
     """Some values of a table, and the keys of the choices that correct them."""
 
+    # A choice is a decision on how to read the table, such as its unit or period.
     keys: Sequence[str]
     examples: Sequence[Example]
 

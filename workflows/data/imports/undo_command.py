@@ -1,4 +1,8 @@
-"""Undoes an import into a data catalogue. Its values stay in the history, because plans can cite them."""
+"""Undoes an import into a data catalogue. Its values stay in the history, because plans can cite them.
+
+An import records its values in batches, one for each source. A release is a copy of a statistic that was published as
+open data.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ class UndoDataImport(UndoImport):
 
     @override
     def with_withdrawal(self, uow: UnitOfWork, /) -> UndoImport | None:
+        """Return a command that also withdraws the releases with these values, or None if there are none."""
         is_public = releases_showing(uow.session, load_undo_record(self.stored(uow), DataRecord).batches)
         return replace(self, withdraws_releases=True) if is_public else None
 
@@ -76,7 +81,8 @@ class UndoDataImport(UndoImport):
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         batches = load_undo_record(stored, DataRecord).batches
         if self.withdraws_releases:
-            from workflows.data.releases.commands import withdraw  # Opening the engine does not need it.
+            # imported late, to keep it out of the engine's start-up
+            from workflows.data.releases.commands import withdraw
 
             for release in releases_showing(uow.session, batches):
                 withdraw(uow, release.measure_id, UNDO_REASON)

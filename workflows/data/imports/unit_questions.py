@@ -13,7 +13,7 @@ from workflows.imports.readers.interpretation.model import InterpretationQuestio
 from workflows.imports.readers.pipeline.validation import NONE
 
 _UNSTATED: Final = re.compile(rf"(\d+/)?{NONE}")
-"""The subject of the choice for all of a table's values without a unit."""
+"""Identifies the unit choice for a table's values that have no unit, after an optional table key."""
 
 
 def with_unit_questions(indicators: IndicatorList, options: DataOptions) -> IndicatorList:

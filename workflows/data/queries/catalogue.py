@@ -1,4 +1,7 @@
-"""Lists catalogues and searches their measures."""
+"""Lists data catalogues and searches their measures (statistics).
+
+Each province and cluster has a catalogue, identified by its area code.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +27,7 @@ class MeasureFilter:
 
     text: str = ""  # every word occurs in the name, unit, meaning or owner's name
     owner: str = ""
+    # Lists only the measures whose update is overdue on this day.
     expired_on: dt.date | None = None
     archived: bool = False
 

@@ -1,4 +1,8 @@
-"""Builds chart specifications from series. The caller supplies the wording, so pages and documents share them."""
+"""Builds chart specifications from statistical series.
+
+The caller supplies the labels, so pages and documents can share the charts. A break is a change in the counting method
+or the area's boundary, across which values are not comparable.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ class ChartLabels:
     note: Callable[[ValueVersion], str]
     url: Callable[[ValueVersion], str]
     break_label: Callable[[str], str]  # takes the cause of a break
+    # The legend text for a plan's target line.
     target: str
 
 
@@ -43,25 +48,25 @@ class SeriesCharts:
     def history(self, figures: Sequence[ValueVersion], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
         """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
         kind = self.series.period_kind
-        wording = self.wording
+        labels = self.wording
         points = tuple(
             Point(
                 first_day(figure.period, kind),
-                wording.period(figure.period, kind),
+                labels.period(figure.period, kind),
                 figure.number,
                 provisional=figure.status != Status.FINAL,
-                note=wording.note(figure),
-                url=wording.url(figure),
+                note=labels.note(figure),
+                url=labels.url(figure),
             )
             for figure in figures
         )
-        lines = [Line(wording.area(self.series.area, self.series.place), points)]
+        lines = [Line(labels.area(self.series.area, self.series.place), points)]
         for by_year in targets if is_yearly(self.series) else ():
             target_points = tuple(self._point(str(year), by_year[year]) for year in sorted(by_year))
             years = "–".join(dict.fromkeys((target_points[0].label, target_points[-1].label)))
-            lines.append(Line(f"{wording.target} {years}", target_points, target=True))
+            lines.append(Line(f"{labels.target} {years}", target_points, target=True))
         breaks = (
-            Break(first_day(period_containing(series_break.on, kind), kind), wording.break_label(series_break.cause))
+            Break(first_day(period_containing(series_break.on, kind), kind), labels.break_label(series_break.cause))
             for series_break in breaks_of(self.measure, self.series)
         )
         visible_breaks = tuple(
@@ -82,24 +87,24 @@ class SeriesCharts:
 
     def bars(self, title: str, heading: str, figures: Sequence[tuple[str, ValueVersion]]) -> BarChart:
         """Draw labelled values in the given order, and highlight this series."""
-        wording = self.wording
+        labels = self.wording
         bars = tuple(
-            Bar(label, figure.number, figure.series_id == self.series.id, wording.note(figure), wording.url(figure))
+            Bar(label, figure.number, figure.series_id == self.series.id, labels.note(figure), labels.url(figure))
             for label, figure in figures
         )
         return BarChart(title, bars, self.measure.unit, heading)
 
     def map(self, title: str, rows: Sequence[AreaFigure], province: str = "") -> AreaMap:
         """Draw the provinces of the country, or the districts of a province."""
-        wording = self.wording
+        labels = self.wording
         areas = tuple(
             Area(
                 code,
-                wording.area(code, ""),
+                labels.area(code, ""),
                 figure.number,
                 code == self.series.area,
-                wording.note(figure),
-                wording.url(figure),
+                labels.note(figure),
+                labels.url(figure),
             )
             for code, figure in ((row.area, row.figure) for row in rows)
         )

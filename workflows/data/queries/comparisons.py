@@ -1,4 +1,9 @@
-"""Finds the values that a number can be compared with. All are published figures: nothing is summed or averaged."""
+"""Finds the values of other areas and categories with which a statistic can be compared.
+
+All are published figures: nothing is summed or averaged. A series holds a statistic's values for one area and one set
+of dimensions (categories such as sex). `area` is an area code, `place` names a location without a code, and `within` is
+the code of the surrounding area.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Chooses the series that represent a measure, and lists the others that a reader can switch to."""
+"""Chooses the series that represent a measure, and lists the others that a reader can switch to.
+
+A measure is a statistic in the catalogue of a province or cluster, whose area code is `measure.catalogue`. A series
+holds the measure's values for one area and one set of dimensions (categories such as sex). `Series.place` names a
+location without an area code, and `Series.within` is the code of the surrounding area.
+"""
 
 from __future__ import annotations
 
@@ -95,14 +100,14 @@ def leading_series(
     return leading
 
 
-def series_order(home: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
+def series_order(catalogue_area: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
     """Return a sort key for the series of a measure, with the same preferences as `leading_series`."""
-    members = provinces_around(home)
-    wider = wider_areas(home)
+    members = provinces_around(catalogue_area)
+    wider = wider_areas(catalogue_area)
 
     def key(series: Series) -> tuple[int, ...]:
         nearness = (
-            series.area != home,
+            series.area != catalogue_area,
             province_around(series) not in members,
             *(series.area != area for area in wider),
         )
@@ -126,13 +131,13 @@ def series_in_area(session: Session, series: Series) -> list[Series]:
     return area_series if series in area_series else [*area_series, series]
 
 
-def counterpart(session: Session, series: Series, elsewhere: Series) -> Series:
-    """Return the series with the same dimensions in the area of `elsewhere`, or else that area's total."""
-    if (series.area, series.place) == (elsewhere.area, elsewhere.place):
+def counterpart(session: Session, series: Series, other_series: Series) -> Series:
+    """Return the series with the same dimensions in the area of `other_series`, or else that area's total."""
+    if (series.area, series.place) == (other_series.area, other_series.place):
         return series
-    candidates = series_in_area(session, elsewhere)
-    alike = [candidate for candidate in candidates if candidate.dimension_key == series.dimension_key]
-    return _best_ranked(alike or candidates, series.period_kind)[0]
+    candidates = series_in_area(session, other_series)
+    same_dimensions = [candidate for candidate in candidates if candidate.dimension_key == series.dimension_key]
+    return _best_ranked(same_dimensions or candidates, series.period_kind)[0]
 
 
 def area_choices(session: Session, measure: Measure, current: Series) -> list[AreaChoice]:
@@ -159,16 +164,16 @@ def same_area(series: Series) -> ColumnElement[bool]:
 
 
 @cache
-def _leading_series_queries(home: str) -> list[Select[Series]]:
+def _leading_series_queries(catalogue_area: str) -> list[Select[Series]]:
     """Return the queries for a catalogue's leading series, from the most to the least relevant area."""
-    members = provinces_around(home)
+    members = provinces_around(catalogue_area)
     has_number = Series.latest_period.is_not(None)
     conditions = (
-        has_number & (Series.area == home),
+        has_number & (Series.area == catalogue_area),
         has_number & (Series.area.in_(members) | inside(members)),
-        *(has_number & (Series.area == area) for area in wider_areas(home)),
+        *(has_number & (Series.area == area) for area in wider_areas(catalogue_area)),
         has_number,
-        is_in_use() & (Series.area == home),
+        is_in_use() & (Series.area == catalogue_area),
         is_in_use(),
     )
     return [_candidates_query(condition) for condition in conditions]

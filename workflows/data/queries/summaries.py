@@ -1,4 +1,8 @@
-"""Summarises many measures in a fixed number of queries, for the catalogue and the province profile."""
+"""Summarises many measures in a fixed number of queries, for the catalogue and the province profile.
+
+A measure is one statistic, and a series holds its values for one area and category. The leading series are those that
+best represent a measure, usually the total of the catalogue's province.
+"""
 
 from __future__ import annotations
 
@@ -47,13 +51,16 @@ class MeasureWithSeries:
     @property
     def is_about_wider_area(self) -> bool:
         """Whether the measure has numbers only for the cluster, region or nation around the catalogue's area."""
-        return any(line.series.area in wider_areas(self.measure.catalogue) for line in self.lines)
+        return any(summary.series.area in wider_areas(self.measure.catalogue) for summary in self.lines)
 
 
 def summarise(
     session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False
 ) -> list[MeasureWithSeries]:
-    """Summarise one page of a catalogue's measures in the given order, each with up to `lines` series."""
+    """Summarise one page of a catalogue's measures in the given order, each with up to `max_series` series.
+
+    `with_wider_areas` adds the figures of the cluster, region and nation.
+    """
     by_id = {measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
     measures = [by_id[measure_id] for measure_id in measure_ids]
     leading = leading_series(session, measures)

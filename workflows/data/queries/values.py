@@ -1,4 +1,7 @@
-"""Reads current values, their earlier versions and their sources."""
+"""Reads the current values of a statistical series, their earlier versions and their sources.
+
+A figure is one version of a value. Its batch records who entered it and from which source.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +28,15 @@ class ValueVersion(NamedTuple):
     period: str
     version: int
     number: Decimal | None
+    # The reason why there is no number.
     missing: str | None
     expected_on: dt.date | None
     status: str
     batch_id: int
     kind: str
+    # Whether the value arrived after it was due.
     late: bool
+    # The batch of the undo, or of the choice between sources, that created this version.
     decision_id: int | None
 
 

@@ -1,4 +1,7 @@
-"""Releases and withdraws a measure. Its owner and the planning office may do both."""
+"""Releases a measure (a statistic) as open data, or withdraws it from the public site.
+
+The office that owns the measure and the planning office may do both.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ from workflows.organization.positions.acting_orders import lock_rows
 def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, seen: str | None = None) -> Release:
     """Publish a copy of the current values. Later changes stay private until the next release.
 
-    `seen` is the hash of the preview that the owner confirmed. Repeating a release changes nothing.
+    `preview_hash` identifies the preview that the owner confirmed. Repeating a release changes nothing.
     """
     session = uow.session
     measure = _lock_measure(uow, measure_id)
@@ -78,6 +81,7 @@ def _lock_measure(uow: UnitOfWork, measure_id: int) -> Measure:
 
 
 def _add_release_row(uow: UnitOfWork, measure: Measure, **columns: object) -> Release:
+    # `capacity` is the position in which the actor was working.
     audit_columns = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity, "recorded_at": uow.now}
     row = Release(measure_id=measure.id, catalogue=measure.catalogue, **audit_columns, **columns)
     uow.session.add(row)

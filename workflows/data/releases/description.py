@@ -1,4 +1,7 @@
-"""The metadata of a release, and the vocabulary of Thailand's Government Data Catalog."""
+"""The metadata of an open-data release, and the vocabulary of Thailand's Government Data Catalog.
+
+A release is a public copy of one measure (a statistic).
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,9 @@ from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
 MAX_TEXT_LENGTH: Final = 4_000
 MAX_LINE_LENGTH: Final = 300
+# "Fictitious data", the label for demonstration data.
 INVENTED: Final = "ข้อมูลสมมติ"
+# The purposes of a dataset from which the Government Data Catalog lets a publisher choose.
 OBJECTIVES: Final = (
     "แผนระดับที่ 3 (มติครม. 4 ธ.ค. 2560)",  # provincial plans are plans of the third level
     "พันธกิจหน่วยงาน",
@@ -61,6 +66,7 @@ class ReleaseTerms:
     licence: str = "cc-by"
     objective: str = OBJECTIVES[0]
     default_source: str = ""  # for values that were recorded without one
+    # Whether to hide small counts that could identify people.
     hide_small: bool = False
     provisional: bool = False  # whether provisional values and estimates are included
 
@@ -108,7 +114,9 @@ class ReleaseDescription:
     first_day: str  # ISO dates
     last_day: str
     sources: tuple[ReleaseSource, ...]
+    # The number of values in the release.
     values: int
+    # How many of these values are hidden to protect individuals.
     hidden: int
 
     @property

@@ -1,4 +1,4 @@
-"""The reasons for which a release is refused."""
+"""The reasons for which the release of a measure (a statistic) as open data is refused."""
 
 from __future__ import annotations
 

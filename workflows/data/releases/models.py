@@ -1,6 +1,6 @@
 """The tables of open data, which database triggers make append-only.
 
-The public site reads no other table of the catalogue.
+A release is a public copy of one measure (a statistic). The public site reads no other table of the catalogue.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ class Release(Base):
     sha256: Mapped[Txt]  # the hash of the description, series and values
     reason: Mapped[Txt]  # why the measure was withdrawn; never public
     recorded_by: Mapped[Txt]
+    # The position in which that person was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
 
@@ -63,11 +64,15 @@ class ReleasedSeries(Base):
     label: Mapped[Txt]  # the area and dimensions
     period_kind: Mapped[Txt]
     is_total: Mapped[bool]
-    breaks: Mapped[dict[str, str]] = mapped_column(JSON)  # from an ISO date to `method` or `area`
+    # maps the ISO date of each change in `method` or `area` to that word
+    breaks: Mapped[dict[str, str]] = mapped_column(JSON)
 
 
 class ReleasedValue(Base):
-    """The public copy of a value. A hidden number is not copied. Like `Value`, it has no foreign keys."""
+    """The public copy of a value. Like `SeriesValue`, it has no foreign keys.
+
+    A number that is hidden to protect individuals is not copied.
+    """
 
     __tablename__ = "data_released_value"
 

@@ -1,4 +1,9 @@
-"""Calculates what a release would make public. The preview page and the command both use this result."""
+"""Calculates what releasing a measure (a statistic) as open data would make public.
+
+The preview page and the release command both use this result. Personal data in texts is masked. Small counts of people
+can be hidden, together with the numbers from which they could be calculated. The terms are the settings that the
+measure's owner chooses for the release.
+"""
 
 from __future__ import annotations
 
@@ -109,7 +114,7 @@ def preview_release(
         raise ReleaseTooLarge(most=MAX_VALUES)
     series_by_id = {series.id: series for series in session.scalars(select(Series).filter_by(measure_id=measure.id))}
     _refuse_individuals(name or measure.name, [series_by_id[key] for key in {row.series_id for row in rows}])
-    # Values that are left out are protected too, because a released total may include them.
+    # Excluded provisional values are protected too, because a released total may include them.
     hidden_by_measure = _values_to_hide(session, measure, hide_small=terms.hide_small)
     hidden = hidden_by_measure.pop(measure.id, set())
     texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
@@ -124,6 +129,7 @@ def preview_release(
     @cache
     def source(name: str, url: str) -> ReleaseSource:
         stated = prose_profile.mask(name or terms.default_source)
+        # "ไม่ระบุ" means "not specified".
         return ReleaseSource(stated or "ไม่ระบุ", url if _PLAIN_URL.fullmatch(url) else "")
 
     values = []
@@ -206,25 +212,28 @@ def _values_to_hide(session: Session, measure: Measure, *, hide_small: bool) -> 
     """Return the series and periods to hide, for a measure and for the other columns of its table."""
     siblings = _siblings(session, measure)
     is_rate = not hide_small and not counts_people(measure.unit) and _RATE.search(f"{measure.name} {measure.unit}")
-    protected = {measure.id} if hide_small else set()
-    counts = set() if is_rate else {measure.id}
+    # Small counts are hidden in the protected measures. The other counts matter because they could reveal them.
+    protected_measure_ids = {measure.id} if hide_small else set()
+    count_measure_ids = set() if is_rate else {measure.id}
     for sibling in siblings:
         is_count = counts_people(sibling.unit) or (sibling.unit == measure.unit and not is_rate)
         release = find_release(session, sibling.id)
         if (is_count and (hide_small or is_rate)) or (release and release.description.terms.hide_small):
-            protected.add(sibling.id)
-        if is_count or sibling.id in protected:
-            counts.add(sibling.id)
-    if not hide_small and not _has_small_count(session, protected):
+            protected_measure_ids.add(sibling.id)
+        if is_count or sibling.id in protected_measure_ids:
+            count_measure_ids.add(sibling.id)
+    if not hide_small and not _has_small_count(session, protected_measure_ids):
         return {}
-    keys, cells = _load_cells(session, counts if _has_small_count(session, protected) else {measure.id})
-    indexes = cells_to_hide(cells, protected)
+    keys, cells = _load_cells(
+        session, count_measure_ids if _has_small_count(session, protected_measure_ids) else {measure.id}
+    )
+    hidden_indexes = cells_to_hide(cells, protected_measure_ids)
     hidden = defaultdict(set)
-    for index in indexes:
+    for index in hidden_indexes:
         hidden[cells[index].column].add(keys[index])
     if is_rate:
         keys, rates = _load_cells(session, {measure.id})
-        hidden[measure.id] = {keys[index] for index in revealing_rates(rates, cells, indexes)}
+        hidden[measure.id] = {keys[index] for index in revealing_rates(rates, cells, hidden_indexes)}
     return hidden
 
 
@@ -241,7 +250,7 @@ def _has_small_count(session: Session, measure_ids: Collection[int]) -> bool:
 def _load_cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tuple[int, str]], list[SuppressionCell]]:
     """Return the series and period of each current number of some measures, and its cell."""
     of_measures = Series.measure_id.in_(measure_ids)
-    places = {
+    cell_fields_by_series = {
         series.id: (
             series.period_kind,
             series.area + text_key(series.place),
@@ -257,7 +266,9 @@ def _load_cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tu
     rows = session.execute(
         query.where(SeriesValue.number.is_not(None)).order_by(SeriesValue.series_id, SeriesValue.period)
     ).all()
-    cells = [SuppressionCell(row.number, row.period, *places[row.series_id], row.measure_id) for row in rows]
+    cells = [
+        SuppressionCell(row.number, row.period, *cell_fields_by_series[row.series_id], row.measure_id) for row in rows
+    ]
     return [(row.series_id, row.period) for row in rows], cells
 
 

@@ -1,4 +1,7 @@
-"""Checks a column of area codes against the names in the same rows. Many publishers number the areas themselves."""
+"""Checks a column of area codes in an imported table against the area names in the same rows.
+
+Many publishers number the areas themselves, so a number can match an official code by accident.
+"""
 
 from __future__ import annotations
 

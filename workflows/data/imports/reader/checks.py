@@ -1,4 +1,8 @@
-"""Checks the values of indicators: totals against their parts, sudden jumps, and zeros that mean no data."""
+"""Checks an imported table of statistics for wrong totals, sudden jumps, and zeros that mean no data.
+
+An `IndicatorLine` is one series of the table, with a figure (`ValueCell`) for each period. A finding is a warning for
+the import preview. A `Check` records whether a total adds up, as evidence that the table was read correctly.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ from workflows.imports.readers.interpretation.model import Check, CheckKind
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.outliers import find_outliers
 
+# Thai and English words for rates, means and ranks, which cannot be added.
 _RATE: Final = re.compile(
     r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|อันดับ|ลำดับ|percent|average|index"
     r"|(?<![a-z])(?:rate|ratio|mean|per|rank)(?![a-z])",
@@ -31,6 +36,7 @@ _RATE: Final = re.compile(
 )
 _SMALL_ERROR: Final = Decimal("0.01")  # a share of the total
 _ROUNDING: Final = Decimal("0.001")
+# A zero is suspect only if all other values are at least this large.
 _FAR_FROM_ZERO: Final = 100
 _MIN_YEARS_FOR_PATTERN: Final = 4
 _LARGE_ERROR: Final = Decimal("0.1")
@@ -53,11 +59,11 @@ def _is_additive(measure: str | None, unit: str | None) -> bool:
 def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[ReaderFinding]:
     """Record the totals as checks, and return findings for jumps, suspect zeros and wrong totals."""
     findings: list[ReaderFinding] = []
-    jumped: set[ValueCell] = set()
+    outliers: set[ValueCell] = set()
     for line in (line for line in lines if line.frequency is Frequency.YEAR and len(line.figures) > 1):
         figures = line.in_order()  # Months and quarters are seasonal, so only years are compared.
         for index in find_outliers({index: figure.value for index, figure in enumerate(figures)}):
-            jumped.add(figures[index])
+            outliers.add(figures[index])
             findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
         findings += _suspect_zeros(figures)
     areas = {line.area for line in lines} - {None}
@@ -69,7 +75,7 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
             _sums_over_measures(additive),
             _sums_over_months(additive),
         )
-        findings += _check_totals(sums, jumped, interpreter)
+        findings += _check_totals(sums, outliers, interpreter)
     return findings
 
 
@@ -83,7 +89,7 @@ def _suspect_zeros(figures: Sequence[ValueCell]) -> Iterator[ReaderFinding]:
 
 
 def _check_totals(
-    sums: Iterator[_Sum], jumped: Collection[ValueCell], interpreter: Interpreter
+    sums: Iterator[_Sum], outliers: Collection[ValueCell], interpreter: Interpreter
 ) -> Iterator[ReaderFinding]:
     """Yield a finding for each total that differs from the sum of its parts.
 
@@ -93,17 +99,18 @@ def _check_totals(
     far_off: list[Check] = []
     rows: list[RowLocation] = []
     for line, total, parts in sums:
-        values = [part.value for part in parts if part.value is not None and part not in jumped]
+        values = [part.value for part in parts if part.value is not None and part not in outliers]
         if total.value is None or len(values) < max(len(parts), 2):
             continue
-        finest = Decimal(1).scaleb(min(0, *(int(value.normalize().as_tuple().exponent) for value in values)))
+        # Each part may have been rounded by half of the last decimal place.
+        rounding_step = Decimal(1).scaleb(min(0, *(int(value.normalize().as_tuple().exponent) for value in values)))
         source = CellRef(total.at.sheet, total.at.row, total.column)
         check = Check(
             kind=CheckKind.SUM,
             source=source,
             stated=total.value,
             read=sum(values, Decimal(0)),
-            tolerance=finest * len(values) / 2,
+            tolerance=rounding_step * len(values) / 2,
             is_partial=True,
         )
         difference = check.stated - check.read
@@ -191,10 +198,12 @@ def _is_flat(stated: _Sum) -> bool:
     ordered = sorted(sums)
 
     def is_reached(start: Decimal, amount: Decimal) -> bool:
+        """Return whether the consecutive parts after the running sum `start` add up to `amount` at some point."""
         slack = abs(amount) * _ROUNDING
         return bisect_left(ordered, start + amount - slack) < bisect_right(ordered, start + amount + slack)
 
     excess = sums[-1] - total.value
+    # The parts are nested if consecutive ones add up to the total, to the excess, or to the part before them.
     return not (
         any(is_reached(start, total.value) or is_reached(start, excess) for start in sums)
         or any(is_reached(start, value) for start, value in zip(sums[1:], values, strict=True))

@@ -1,4 +1,12 @@
-"""Proposes the meaning of each column of an indicator table from its heading and its cells."""
+"""Proposes the meaning of each column of an imported statistical table from its heading and its cells.
+
+A meaning is called a field. A column holds either values or labels that describe its row: the measure (what is
+counted), a dimension (a category such as sex), the unit, the area or the period. `NUMBER` is the field for row numbers,
+and `OTHER` is for recognized headings that are not imported.
+
+A `SheetColumn` has its position in `at` and its stacked header cells in `levels`. Its `field` comes from the heading
+alone, unless `is_chosen` says that the field was chosen explicitly.
+"""
 
 from __future__ import annotations
 
@@ -65,13 +73,16 @@ _LEVELS: Final = {
 _CODE: Final = re.compile(r"รหัส|code|id$", re.IGNORECASE)
 _EXPLANATION: Final = re.compile(r"หมายถึง|หมายเหตุ|^\(?(?:\*+|\d/)|\b(?:means|refers to|denotes)\b", re.IGNORECASE)
 _NOTE_HEADING: Final = re.compile(r"เชิงอรรถ|คำอธิบาย|สถานะ|attribute|status|note|comment|flag", re.IGNORECASE)
+# "Data" or "figures".
 _ABOUT_DATA: Final = re.compile("ข้อมูล|ตัวเลข")
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CATEGORY_HEADING: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
+# "Broken down by".
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
 _LAND_HEADING: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
 # A land area in the Thai units rai, ngan and square wa, such as 12-3-45.
 _RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
+# "Aspect", "section", "issue" or "agency". Numbers below these headings can be scores.
 _SCORE_HEADING: Final = re.compile("ด้าน|หมวด|ประเด็น|หน่วยงาน")
 _REPEAT_TOLERANCE: Final = 1.02  # Real tables repeat a few rows.
 _LONG_NOTE: Final = 40  # characters
@@ -149,6 +160,7 @@ class ColumnMeanings:
             if position < len(row)
         }
         differences = [round(float(left - right), 4) for left, right in pairs if left and right]
+        # At least three rows must show the same difference.
         return bool(differences[2:]) and len(set(differences)) == 1
 
     def is_indented(self, position: int) -> bool:
@@ -176,20 +188,25 @@ class ColumnMeanings:
         self._check_codes(fields)
         self._find_notes(fields)
         self._add_separating_columns(fields, headings)
-        values = [headings[position] for position, field in fields.items() if field == VALUE]
-        if MEASURE not in fields.values() and not all(heading.measure != heading.part for heading in values):
+        value_headings = [headings[position] for position, field in fields.items() if field == VALUE]
+        # If the headings do not all name a measure, a column of labels may name it.
+        if MEASURE not in fields.values() and not all(heading.measure != heading.part for heading in value_headings):
             unknown = (
                 position
                 for position, field in fields.items()
                 if field == DIMENSION and self.columns[position].field is None
             )
-            names = [position for position in unknown if not self._has_numbers(position) and not self._level(position)]
-            if (first := next((position for position in names if self._names_measures(position)), None)) is not None:
+            name_columns = [
+                position for position in unknown if not self._has_numbers(position) and not self._level(position)
+            ]
+            if (
+                first := next((position for position in name_columns if self._names_measures(position)), None)
+            ) is not None:
                 fields[first] = MEASURE
             elif any(column.field for column in self.columns.values()):
-                self.classes = names
+                self.classes = name_columns
         # Beside columns of years, columns without a year hold their sums and means.
-        if any(heading.period.year for heading in values) and YEAR not in fields.values():
+        if any(heading.period.year for heading in value_headings) and YEAR not in fields.values():
             fields |= {
                 position: IGNORE
                 for position, field in fields.items()
@@ -243,10 +260,11 @@ class ColumnMeanings:
             _SCORE_HEADING.match(column.heading) and self._is_numeric_after_area_names(position)
         ):
             is_local = self._level(position) is LocationLevel.LOCAL_GOVERNMENT
-            otherwise = PLACE if position in self._name_levels else IGNORE
-            return LOCAL if is_local else otherwise
+            default_field = PLACE if position in self._name_levels else IGNORE
+            return LOCAL if is_local else default_field
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
             return PLACE if not self._has_numbers(position) and self._level(position) else VALUE
+        # A letter in the third position means a word rather than a row number such as "1." or "2a".
         has_words = field == NUMBER and self._most_cells_match(position, lambda text: text[2:3].isalpha())
         if field is None or field not in FIELDS or has_words:
             return None
@@ -260,7 +278,7 @@ class ColumnMeanings:
         """Decide whether numbers below the heading of a label are labels, or values such as a count of districts."""
         position = column.at
         is_first = all(earlier_field in (IGNORE, NUMBER) for earlier_field in earlier_fields.values())
-        is_leading = VALUE not in earlier_fields.values() and any(
+        precedes_values = VALUE not in earlier_fields.values() and any(
             self._has_values(other) for other in self.columns if other > position
         )
         if field == NUMBER:
@@ -269,18 +287,18 @@ class ColumnMeanings:
             is_over_time = numbers[:1] != [Decimal(1)] and any(
                 earlier_field in PERIOD_FIELDS for earlier_field in earlier_fields.values()
             )
-            if is_first or (is_leading and is_alone and numbers == sorted(numbers) and not is_over_time):
+            if is_first or (precedes_values and is_alone and numbers == sorted(numbers) and not is_over_time):
                 return NUMBER
             is_order = _ROW_NUMBER_HEADING.fullmatch(plain_heading(column.heading))
             return IGNORE if is_order and not self._is_rank(column, earlier_fields) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
             return AREA_CODE if field in AREA_FIELDS and _CODE.search(column.heading) else VALUE
         if field in (*AREA_FIELDS, LOCAL):
-            return self._field_of_numeric_area_column(column, field, is_leading=is_leading)
+            return self._field_of_numeric_area_column(column, field, is_leading=precedes_values)
         is_label = True
         if field in (MEASURE, UNIT, SOURCE):
             is_label = is_first
-        elif field == YEAR and not is_leading:
+        elif field == YEAR and not precedes_values:
             is_label = self._most_cells_match(
                 position, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year
             )
@@ -354,7 +372,7 @@ class ColumnMeanings:
 
     @cached_property
     def offices(self) -> int | None:
-        """The column whose texts mention provinces, in a table that otherwise has only their numbers."""
+        """The column of office names that mention provinces, if the table otherwise only numbers the provinces."""
         headed = (
             position
             for position, column in self.columns.items()
@@ -532,16 +550,20 @@ class ColumnMeanings:
     def _field_from_cells(self, column: SheetColumn, earlier_fields: Mapping[int, str]) -> str:
         """Infer the field of a column from its cells, for a heading that names none."""
         position = column.at
-        is_leading = VALUE not in earlier_fields.values()
+        precedes_values = VALUE not in earlier_fields.values()
         if self._has_numbers(position):
             has_years = YEAR in earlier_fields.values() or any(other.field == YEAR for other in self.columns.values())
-            may_be_years = is_leading and not has_years and (not column.heading or _YEAR_HEADING.search(column.heading))
-            names = min(self._name_levels, default=position)
-            is_grouping = position < names and any(self._has_values(other) for other in self.columns if other > names)
+            may_be_years = (
+                precedes_values and not has_years and (not column.heading or _YEAR_HEADING.search(column.heading))
+            )
+            first_area_column = min(self._name_levels, default=position)
+            is_grouping = position < first_area_column and any(
+                self._has_values(other) for other in self.columns if other > first_area_column
+            )
             # A number before the areas, such as a zone, is not a value.
             is_value = column.heading and not is_grouping
-            otherwise = VALUE if is_value else IGNORE
-            return YEAR if may_be_years and self._most_cells_match(position, _is_period) else otherwise
+            default_field = VALUE if is_value else IGNORE
+            return YEAR if may_be_years and self._most_cells_match(position, _is_period) else default_field
         if level := self._level(position):
             if level is LocationLevel.LOCAL_GOVERNMENT:
                 return LOCAL
@@ -555,7 +577,7 @@ class ColumnMeanings:
         )
         if (
             is_undated_value
-            or not (is_leading or _CATEGORY_HEADING.match(column.heading))
+            or not (precedes_values or _CATEGORY_HEADING.match(column.heading))
             or self._is_translation(position)
         ):
             return IGNORE
@@ -597,38 +619,39 @@ class ColumnMeanings:
 
     def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, ValueHeading]) -> None:
         """Make a dimension of each column without which several rows would have the same labels."""
-        labels = [position for position, field in fields.items() if field in _KEY_FIELDS]
-        values = [position for position, field in fields.items() if field == VALUE]
-        texts = [
+        label_columns = [position for position, field in fields.items() if field in _KEY_FIELDS]
+        value_columns = [position for position, field in fields.items() if field == VALUE]
+        unused_columns = [
             position
             for position, field in fields.items()
             if field in (IGNORE, SOURCE) and self.columns[position].field != REMARK
         ]
-        codes = [
+        possible_code_columns = [
             position
-            for position in values[:-1]
+            for position in value_columns[:-1]
             if not any(headings[position].period) and not headings[position].location
         ]
-        count = self.distinct(labels)
-        for position in (*sorted(texts, key=self._has_numbers), *codes):
-            if count == len(self._rows):
+        distinct_row_count = self.distinct(label_columns)
+        for position in (*sorted(unused_columns, key=self._has_numbers), *possible_code_columns):
+            if distinct_row_count == len(self._rows):
                 break
             if self._is_translation(position):
                 continue
             is_number = self._has_numbers(position)
             is_only_value = (
-                position in codes and headings[values[-1]] == ValueHeading()
+                position in possible_code_columns and headings[value_columns[-1]] == ValueHeading()
             )  # The last is headed just "value".
-            is_label = is_only_value or (position in codes and self._counts_up(position))
-            if is_number and not is_label and (not labels or 2 * self.distinct([position]) > len(self._rows)):
+            is_label = is_only_value or (position in possible_code_columns and self._counts_up(position))
+            if is_number and not is_label and (not label_columns or 2 * self.distinct([position]) > len(self._rows)):
                 continue
-            count_with_column = self.distinct([*labels, position])
-            if count_with_column >= 2 * count or (
-                not is_number and 2 * (count_with_column - count) >= len(self._rows) - count
+            count_with_column = self.distinct([*label_columns, position])
+            # The column must double the distinct rows. For text, resolving half of the duplicate rows is enough.
+            if count_with_column >= 2 * distinct_row_count or (
+                not is_number and 2 * (count_with_column - distinct_row_count) >= len(self._rows) - distinct_row_count
             ):
                 fields[position] = DIMENSION
-                count = count_with_column
-                labels.append(position)
+                distinct_row_count = count_with_column
+                label_columns.append(position)
 
     def _counts_up(self, position: int) -> bool:
         """Return whether a column holds consecutive numbers, such as ages or village numbers."""
@@ -646,12 +669,12 @@ class ColumnMeanings:
         return len(set(zip(merged, labels, strict=True)))  # A total can be merged over the labels.
 
 
-def _series_label_columns(fields: Mapping[int, str], without: int) -> list[int]:
-    """Return the columns that distinguish series, except the column `without`."""
+def _series_label_columns(fields: Mapping[int, str], excluded_column: int) -> list[int]:
+    """Return the columns that distinguish series, except `excluded_column`."""
     return [
         position
         for position, field in fields.items()
-        if field in _KEY_FIELDS and field not in PERIOD_FIELDS and position != without
+        if field in _KEY_FIELDS and field not in PERIOD_FIELDS and position != excluded_column
     ]
 
 

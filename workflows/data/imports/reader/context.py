@@ -1,4 +1,9 @@
-"""Decides the area and the period of values whose rows and columns do not state them."""
+"""Decides the area and the period of imported statistics whose rows and columns do not state them.
+
+Titles, sheet names and notes supply a proposal, called a choice. The `Interpreter` records each choice under a key,
+replaces it with the user's answer if there is one, and collects questions for the user. The importing unit is the
+province or cluster whose staff uploaded the file. A row's `subject` holds its measure, unit of measurement and area.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +69,7 @@ _RESIDENTS: Final = re.compile(
 )
 _MAX_PROVINCE_RESIDENTS: Final = 3e6
 _PROVINCE_LIMITS: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
-"""For each unit, a value so large that few provinces reach it."""
+"""For each unit of measurement, a value so large that few provinces reach it."""
 
 
 class TitleCorrection(NamedTuple):
@@ -75,7 +80,7 @@ class TitleCorrection(NamedTuple):
 
 
 class FileContext:
-    """The unit that imports a file, and what the file says about its areas."""
+    """The state that all sheets of a file share: the importing unit, notes, titles and corrections."""
 
     def __init__(
         self, unit: str, provinces: tuple[str, ...], interpreter: Interpreter, *, for_plan: bool = False
@@ -83,7 +88,9 @@ class FileContext:
         self.unit = unit
         self.provinces = provinces
         self.interpreter = interpreter
+        # Whether the values are read for a plan's indicators rather than for the data catalogue.
         self.for_plan = for_plan
+        # The development issue (a theme of the plan) of each row.
         self.issues: dict[RowLocation, str] = {}
         self.notes: list[str] = []
         self.titles: list[str] = []
@@ -95,7 +102,7 @@ class FileContext:
         self.left_out: set[Location] = set()
         self._seen: set[str] = set()
         self.without_subject: Collection[str] = ()
-        """The keys of the subjects that do not enter the names."""
+        """The choice keys of the table subjects (topics from titles) that are not added to measure names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
         """The title and the stated area of the last table, which the next sheet can continue."""
         self.last_sheet_lines: tuple[str, ...] = ()
@@ -203,7 +210,7 @@ def _assign_area(row: ValueRow, default: Location) -> ValueRow:
     return ValueRow(row.subject._replace(location=location), row.figures)
 
 
-def _is_too_large(row: ValueRow, provinces: int) -> bool:
+def _is_too_large(row: ValueRow, province_count: int) -> bool:
     """Return whether a row has a value that is implausibly large for this number of provinces."""
     if _PROVINCIAL.search(row.subject.measure or ""):
         return False
@@ -211,7 +218,7 @@ def _is_too_large(row: ValueRow, provinces: int) -> bool:
     limit = next((limit for name, limit in _PROVINCE_LIMITS.items() if unit.endswith(name)), inf)
     if _RESIDENTS.match(row.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
         limit = _MAX_PROVINCE_RESIDENTS
-    return any(figure.value and figure.value * multiplier(unit) > limit * provinces for figure in row.figures)
+    return any(figure.value and figure.value * multiplier(unit) > limit * province_count for figure in row.figures)
 
 
 class SheetContext:
@@ -228,10 +235,13 @@ class SheetContext:
         self.sheet_lines: tuple[str, ...] = ()
         """The name of this sheet, or of the sheet that it continues, without areas and periods."""
         self.keys: list[str] = []
-        """The choices that were made for the current table."""
+        """The keys of the choices that were made for the current table."""
 
     def first_title(self, table: SheetTable, sheet_title: Title) -> Title:
-        """Return the title that the first table inherits. A sheet marked `(ต่อ)` continues the previous one."""
+        """Return the title that the first table inherits.
+
+        A sheet marked `(ต่อ)` (continued) takes the title of the previous sheet.
+        """
         title, area = self._file.last_table
         is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
         continues = is_marked and read_titles(table.above).measure in (None, title.measure)
@@ -274,18 +284,20 @@ class SheetContext:
         self._moved = {}
         if not candidates:
             return None
-        offices = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
-        claims = [(area, source) for area, source in candidates if source not in offices]
+        publisher_cells = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
+        title_areas = [(area, source) for area, source in candidates if source not in publisher_cells]
         location, source = max(
             candidates, key=lambda candidate: [*LocationLevel].index(candidate[0].level or LocationLevel.NATION)
         )
-        if source in offices:  # A publisher can report on other areas than its own.
+        if source in publisher_cells:  # A publisher can report on other areas than its own.
             location, source = next(
-                (claim for claim in claims if _areas_differ(location, claim[0])), (location, source)
+                (claim for claim in title_areas if _areas_differ(location, claim[0])), (location, source)
             )
         if code := location.area:
-            cell_area = None if source in offices else self._conflicting_area_in_cells(layout, location)
-            conflicting = cell_area or next((area for area, _source in claims if _areas_differ(location, area)), None)
+            cell_area = None if source in publisher_cells else self._conflicting_area_in_cells(layout, location)
+            conflicting = cell_area or next(
+                (area for area, _source in title_areas if _areas_differ(location, area)), None
+            )
             if conflicting and conflicting.area:
                 options = (conflicting.area, code) if cell_area else (code, conflicting.area)
                 location = self._file.location(self._ask_which_area(options, table, source))
@@ -303,10 +315,10 @@ class SheetContext:
         """Return the province or district that holds all values of a table, if it is not the stated one."""
         if not stated.province or _has_own_column(layout):
             return None
-        parts, other = self._parts(layout, stated)
-        provinces = {location.province for location in parts if location.province}
-        districts = {location.district for location in parts if location.province}
-        code = other or (provinces.pop() if len(provinces) == 1 else None)
+        cell_areas, other_province = self._parts(layout, stated)
+        provinces = {location.province for location in cell_areas if location.province}
+        districts = {location.district for location in cell_areas if location.province}
+        code = other_province or (provinces.pop() if len(provinces) == 1 else None)
         if code == stated.province and len(districts) == 1:
             code = districts.pop()
         return locate_code(code) if code and _areas_differ(locate_code(code), stated) else None
@@ -325,9 +337,9 @@ class SheetContext:
     def _parts(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
         """Return the areas that the rows and columns name, or else the other province in which they lie."""
         provinces = (stated.province,) if stated and stated.province else self._file.provinces
-        parts = {heading.location for heading in layout.figures.values() if heading.location}
+        cell_areas = {heading.location for heading in layout.figures.values() if heading.location}
         for position in layout.areas:
-            if any(location.level is LocationLevel.PROVINCE for location in parts):
+            if any(location.level is LocationLevel.PROVINCE for location in cell_areas):
                 break
             field = layout.labels[position]
             texts = [text for text in layout.cells.texts(position) if not TOTAL.fullmatch(text)]
@@ -336,29 +348,31 @@ class SheetContext:
             )
             locations = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
             is_unknown = 2 * sum(location.is_certain for location in locations) <= len(locations) and field != OF_TAMBON
-            if is_unknown and (other := Areas(self._file.unit, provinces).other_province(texts)):
-                return set(), other
-            parts.update(location for location in locations if location.province or location.level in ABOVE_PROVINCE)
-        return parts, None
+            if is_unknown and (other_province := Areas(self._file.unit, provinces).other_province(texts)):
+                return set(), other_province
+            cell_areas.update(
+                location for location in locations if location.province or location.level in ABOVE_PROVINCE
+            )
+        return cell_areas, None
 
     def covered_area(self, layout: Layout, stated: Location | None) -> Location:
         """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
         if stated and self._moved:
             return stated
-        parts, other = self._parts(layout, stated)
-        if other:
-            return locate_code(other)
-        row_provinces = {location.province for location in parts if location.province}
+        cell_areas, other_province = self._parts(layout, stated)
+        if other_province:
+            return locate_code(other_province)
+        row_provinces = {location.province for location in cell_areas if location.province}
         if stated and (stated.province or len(row_provinces) > 1 or not row_provinces):
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
             if row_provinces <= covered or not stated.province:
                 return stated
-        if not parts or (_has_own_column(layout) and not row_provinces):
+        if not cell_areas or (_has_own_column(layout) and not row_provinces):
             return UNSTATED
-        if len(row_provinces) == 1 and any(location.district for location in parts):
+        if len(row_provinces) == 1 and any(location.district for location in cell_areas):
             return locate_code(row_provinces.pop())
-        is_own = all(map(self._file.is_own, parts))
-        return combined_area(parts) or (self._file.location(self._file.unit) if is_own else Location())
+        is_own = all(map(self._file.is_own, cell_areas))
+        return combined_area(cell_areas) or (self._file.location(self._file.unit) if is_own else Location())
 
     def period(self, table: SheetTable, title: Title) -> ParsedPeriod:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
@@ -429,6 +443,7 @@ class SheetContext:
         subject = self.key_of(table)
         if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.user_choices:
             subject = self.key_of(self._first_page or table)
+        # The basis identifies the title, so that a remembered correction applies only to the same title.
         basis = "|".join([*self.title.lines, value])
         choice = InterpretationChoice(
             aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis

@@ -1,4 +1,9 @@
-"""Decides the subject and the units of a table, which a user can correct once for all its values."""
+"""Decides the subject and the units of an imported table, which a user can correct for all its values.
+
+A table's subject is the topic from its title that completes vague labels, such as "rice" for a column headed "yield".
+It differs from a row's `subject`, which holds the row's measure, unit and area. Each decision is recorded as a choice
+with a key, under which the user can override it. `NONE` is the choice value for no subject or no unit.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +52,7 @@ class TableDescription:
         self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.above).lines)
         self.keys: list[str] = []
         self.subject_key = ""
-        """The key of the subject, if the file adds one to names that the rows or columns give."""
+        """The key of the subject choice, if the file adds a subject to the names from rows or columns."""
 
     def with_subject(self, rows: list[ValueRow]) -> list[ValueRow]:
         """Add the subject to the names that rows and columns give. Without such names, the subject is the name."""
@@ -58,7 +63,8 @@ class TableDescription:
             return rows  # The user is asked for a name.
         name = next(iter(names)) if len(names) == 1 else None
         is_plan = self._file.for_plan and self._layout.columns_of(MEASURE)  # A plan matches its indicators by name.
-        open_labels = {label for label in series_names if is_quantity(label) or not is_plan}
+        labels_to_extend = {label for label in series_names if is_quantity(label) or not is_plan}
+        # A heading row above all rows of the table counts as a further line of the title.
         groups = {row.subject.sections[1] for row in rows}
         group = groups.pop() if len(groups) == 1 and any(map(is_quantity, labels)) else ""
         lines = self._title_lines(series_names, are_labels=bool(labels))
@@ -68,8 +74,8 @@ class TableDescription:
                 [line for line in (*lines, group) if not names_collection(line, series_names)], series_names
             )
             subject = specific or subject
-            open_labels = open_labels if specific else set(filter(is_quantity, series_names))
-        if all(name_with_subject(label, subject) == label for label in open_labels):
+            labels_to_extend = labels_to_extend if specific else set(filter(is_quantity, series_names))
+        if all(name_with_subject(label, subject) == label for label in labels_to_extend):
             subject = ""
         if not subject and not labels and not name:
             return rows  # Heading rows give several names.
@@ -80,13 +86,17 @@ class TableDescription:
         if choice.origin is not ChoiceOrigin.USER:
             self.subject_key = choice.key if subject else ""
         elif not subject:
-            open_labels = series_names
+            labels_to_extend = series_names
         if choice.value == NONE or choice.key in self._file.without_subject:
             return rows
-        renamed = {label: name_with_subject(label, choice.value) for label in open_labels}
-        titled = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
-        if titled and titled in names - series_names and (added := new_words(choice.value, [titled])):
-            renamed[titled] = name_with_subject(titled, added)
+        renamed = {label: name_with_subject(label, choice.value) for label in labels_to_extend}
+        title_measure = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
+        if (
+            title_measure
+            and title_measure in names - series_names
+            and (added := new_words(choice.value, [title_measure]))
+        ):
+            renamed[title_measure] = name_with_subject(title_measure, added)
         return _rename_measures(rows, renamed)
 
     def _title_lines(self, series_names: Collection[str], *, are_labels: bool) -> list[str]:
@@ -103,7 +113,7 @@ class TableDescription:
         sheet_subject = subject_of_sheet(self._sheet_lines, series_names, self._file.provinces)
         if self._has_full_names and names_collection(sheet_subject, series_names):
             return subject
-        # such as export_1
+        # A sheet name that a program generated, such as export_1, is not a subject.
         is_program_name = (
             sheet_subject.isascii() and not sheet_subject.isupper() and not all(map(str.isascii, series_names))
         )
@@ -176,7 +186,7 @@ class TableDescription:
     def _decide(
         self,
         aspect: Aspect,
-        subject: str,
+        choice_subject: str,
         value: str,
         source: CellRef | None,
         basis: str,
@@ -187,7 +197,7 @@ class TableDescription:
         is_stated = names_subject(value) if aspect is Aspect.SUBJECT else bool(value)
         proposal = InterpretationChoice(
             aspect=aspect,
-            subject=subject,
+            subject=choice_subject,
             sheet=self._table.sheet.name,
             value=value or NONE,
             origin=ChoiceOrigin.FILE if is_stated else ChoiceOrigin.ASSUMED,

@@ -1,4 +1,7 @@
-"""Finds the words of a title that say how its table is broken down, such as `จำแนกตามเพศ` (by sex)."""
+"""Finds the words of a table's title that say how it is broken down, such as `จำแนกตามเพศ` (by sex).
+
+This phrase is called the division. The import removes it to obtain the name of the statistic.
+"""
 
 from __future__ import annotations
 
@@ -7,13 +10,17 @@ from typing import Final
 
 from workflows.data.imports.reader.subjects import names_subject
 
+# Kinds of area and period, such as province, district, quarter and year.
 _LEVEL: Final = r"(?:ภาค|(?:กลุ่ม)?จังหวัด|(?:กิ่ง)?อำเภอ|ตำบล|ไตรมาส|ปี(?:งบประมาณ|การศึกษา|เพาะปลูก|ปฏิทิน)?|เดือน(?![ก-๙]))"
+# The same, plus sex, age group, village and administrative zone.
 _KNOWN: Final = rf"(?:{_LEVEL}|เพศ|(?:กลุ่ม|ช่วง|หมวด)?อายุ|หมู่บ้าน|เขต(?:การปกครอง)?)"
+# Words such as "of", "only", "for" and "in", with which the title continues.
 _QUALIFIER: Final = r"ของ|เฉพาะ|สำหรับ|ใน|ที่(?:ไม่|มี|เป็น|ได้)"
 _WORD: Final = r"[^\s,:(]"
 _ITEM: Final = rf"(?:{_KNOWN}(?={_QUALIFIER}|และ)|{_WORD}+)"
 """Thai has no spaces between words, so only the end of a known dimension can be seen."""
 _FURTHER: Final = rf"(?:[ ,]*(?:และ ?|/ ?){_ITEM}|[ ,]+(?:ราย)?{_KNOWN}(?!{_WORD}| \d))*"
+# Matches "per province", "classified by ..." or "sorted by ...", and any further dimensions.
 _DIVISION: Final = re.compile(
     rf"(?:(?:จำแนก|แยก)?(?:ตาม|เป็น)?ราย{_LEVEL}"
     rf"|(?:จำแนก|แยก)(?:ตาม|เป็น|ราย) ?{_ITEM}(?:(?:[ ,]+{_WORD}+){{1,4}}?(?=[ ,]+และ))?"
@@ -28,6 +35,6 @@ def split_division(text: str) -> tuple[str, str | None]:
         return text, None
     before = text[: match.start()].rstrip()
     after = _DIVISION.sub(" ", text[match.end() :])
-    # The subject can follow ของ (of): ผลผลิต จำแนกตามพันธุ์ของข้าว
-    owner = "" if names_subject(before) else match[0].partition("ของ")[2]
-    return before, f"{owner}{after}"
+    # The subject can follow ของ (of), as in ผลผลิต จำแนกตามพันธุ์ของข้าว (yield by variety of rice).
+    subject = "" if names_subject(before) else match[0].partition("ของ")[2]
+    return before, f"{subject}{after}"

@@ -1,4 +1,8 @@
-"""Picks example values from each table, so that a user can check their measure, area and period."""
+"""Picks example values from each imported table, so that a user can check their measure, area and period.
+
+An `IndicatorLine` is one series. A choice is a decision on how to read the table, such as its unit or its subject (the
+topic from its title). The user can correct a choice by its key.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,7 @@ class TableFacts:
     last_row: int
     keys: Sequence[str]
     subject_key: str = ""
-    """The key of the subject that the file adds to the names, if it adds one."""
+    """The key of the subject choice, if the file adds a subject to the names of the series."""
 
 
 def lines_by_table(lines: Sequence[IndicatorLine], tables: Sequence[TableFacts]) -> list[list[IndicatorLine]]:

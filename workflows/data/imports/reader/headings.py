@@ -1,4 +1,8 @@
-"""Interprets the headings of an indicator table."""
+"""Interprets the column headings of an imported statistical table.
+
+A heading either names the field of its column, such as the measure (what is counted) or the province, or describes a
+column of values. A plain heading is one that `plain_heading` has normalized.
+"""
 
 from __future__ import annotations
 
@@ -42,10 +46,12 @@ REGION = "region"
 LOCAL = "local_government"
 AREA_CODE = "area_code"
 MONTH = "month"
+# Recognized columns that are normally not imported, such as codes and coordinates.
 OTHER = "other"
+# Headings that belong to a list of projects rather than to statistics.
 OF_PROJECTS = "projects"
 ISSUE: Final = "issue"
-"""The development issue, which only a plan reads."""
+"""The development issue (a theme of a plan). Only an import into a plan reads this field."""
 ISSUE_HEADING: Final = re.compile(r"ประเด็น(?:การพัฒนา)?")
 AREA_FIELDS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
 """The fields that name an area, from the largest to the smallest."""
@@ -70,7 +76,7 @@ PART: Final = re.compile(
     r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
     re.IGNORECASE,
 )
-"""Words that name a part of a measure, and mean nothing without it."""
+"""Categories such as "male", "urban" or an age group, which mean nothing without their measure."""
 GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
 
 _NAME: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
@@ -103,6 +109,7 @@ _field_for_heading_text: Final = field_finder(
 )
 
 _GENERIC_HEADING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
+# Words that say whether values are a baseline, a target or actual results.
 ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
 _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
 """A remark in brackets or a single letter. Beside a year, it does not name a measure."""
@@ -118,12 +125,13 @@ class ValueHeading:
 
     measure: str = ""
     part: str = ""
-    """The end of the measure, where it names a part such as `ชาย`."""
+    """The end of the measure's name, if that is a category such as `ชาย` (male)."""
     unit: str | None = None
     period: ParsedPeriod = NO_PERIOD
     location: Location | None = None
     is_total: bool = False
     """Whether the column adds up the areas or months of the other columns."""
+    # A footnote mark, such as "*" or "p" for provisional.
     mark: str | None = None
     text_beside_year: str = ""
     """The words of the measure that share a cell with the year."""
@@ -152,8 +160,8 @@ def read_heading(
     words = []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
-    for level in column.levels:
-        text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(level))))
+    for header_cell in column.levels:
+        text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(header_cell))))
         if is_dated:
             text, span = split_span(text)
             heading = replace(heading, span=span or heading.span)
@@ -170,7 +178,7 @@ def read_heading(
         )
         plain = plain_heading(rest)
         is_label_word = not unit and field_of(plain) in (*PERIOD_FIELDS, *LABELS, DIMENSION)
-        if is_label_word and (level in label_headings or not _is_counted(level, column, provinces)):
+        if is_label_word and (header_cell in label_headings or not _is_counted(header_cell, column, provinces)):
             continue
         location = _area_of(rest, provinces)
         if is_unit(rest):
@@ -195,10 +203,13 @@ def _area_of(text: str, provinces: tuple[str, ...]) -> Location:
     return summed if summed.is_certain else location
 
 
-def _is_counted(level: str, column: SheetColumn, provinces: tuple[str, ...]) -> bool:
-    """Return whether a word such as `อำเภอ` says what its column counts, and does not just announce other headings."""
-    others = [canonical(other) for other in column.levels if other != level]
-    field = field_of(plain_heading(level))
+def _is_counted(header_cell: str, column: SheetColumn, provinces: tuple[str, ...]) -> bool:
+    """Return whether a word such as `อำเภอ` (district) names what its column counts.
+
+    Otherwise the word only introduces the headings below it.
+    """
+    others = [canonical(other) for other in column.levels if other != header_cell]
+    field = field_of(plain_heading(header_cell))
     if field not in AREA_FIELDS:
         return field in (MEASURE, UNIT) and not others
     return not any(TOTAL.fullmatch(text) or _area_of(text, provinces).level for text in others)

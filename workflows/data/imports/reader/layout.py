@@ -1,4 +1,9 @@
-"""The columns of an indicator table: those that label a row, and what each column of values holds."""
+"""The layout of an imported statistical table: which columns label a row, and which hold values.
+
+`ColumnMeanings` proposes a field (a meaning, such as unit or province) for each column. This module applies the user's
+choices, asks about doubtful columns through the `Interpreter`, and derives what is needed to read the rows. Columns are
+identified by their position. A measure is the statistic that a value reports.
+"""
 
 from __future__ import annotations
 
@@ -88,6 +93,7 @@ class Layout:
             }
         self.labels: dict[int, str] = {}
         """The field of each column that describes its row."""
+        # The parsed heading of each column of values.
         self.figures: dict[int, ValueHeading] = {}
         self._assign_fields(table, headings)
         self.classes = {self.names[position] for position in self.cells.classes}
@@ -166,7 +172,7 @@ class Layout:
 
     @cached_property
     def compared(self) -> dict[str, Location]:
-        """The measures that repeat another for a larger area, as `รายได้ของประเทศ` does beside `รายได้`."""
+        """The larger area of each comparison row, such as "income of the country" beside "income", by label."""
         names = {
             text: split_unit(text)[0] for position in self.columns_of(MEASURE) for text in self.cells.texts(position)
         }
@@ -318,13 +324,13 @@ class Layout:
             before = self.figures.get(position - 1, column)
             if not unit and before.measure != column.measure and is_percentage(before.unit or before.measure):
                 unit = PERCENT if self.cells.is_offset(position) else None
-            settled = replace(column, unit=unit, period=periods_by_date.get(column.period, column.period))
+            completed = replace(column, unit=unit, period=periods_by_date.get(column.period, column.period))
             total = column.part or column.measure
             is_part = column.location and not (has_provinces and column.location.level in ABOVE_PROVINCE)
             if has_parts and TOTAL.fullmatch(total) and not (is_part or any(column.period[1:])):
                 measure = column.measure.removesuffix(total).strip()
-                settled = replace(settled, measure=measure, part="", text_beside_year="", is_total=True)
-            self.figures[position] = settled
+                completed = replace(completed, measure=measure, part="", text_beside_year="", is_total=True)
+            self.figures[position] = completed
         if any(column.location for column in columns):
             self._resolve_subtotal_areas()
 
@@ -343,13 +349,17 @@ class Layout:
                 is_subtotal = (
                     totals[key] > 1 and summed and not begins_with_total and not GRAND_TOTAL_WORDS.search(heading)
                 )
+                # The words mean region, cluster and zone.
                 if not column.location and (is_subtotal or re.search("ภาค|กลุ่ม|เขต", heading)):
                     self.figures[position] = replace(column, location=subtotal_area(heading, summed))
             elif column.measure == "จังหวัด":  # "province", compared with the region and the country
                 self.figures[position] = replace(column, measure="")
 
     def _drop_stray_words(self) -> None:
-        """Drop and report roles and remarks that do not distinguish columns. Report doubtful words beside years."""
+        """Drop and report the words of headings that do not distinguish columns.
+
+        These are roles such as "target", and remarks in brackets. Other doubtful words beside a year are only reported.
+        """
         figures = self.figures
         split_headings = {position: split_role(column) for position, column in figures.items()}
         keys = {

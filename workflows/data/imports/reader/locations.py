@@ -1,4 +1,8 @@
-"""Recognizes the areas of published statistics, from the nation down to local governments."""
+"""Recognizes the areas of published statistics, from the nation down to local governments.
+
+A cluster is a group of provinces, and a tambon is a subdistrict. `PROVINCE`, `DISTRICT` and `TAMBON` are the numbers of
+digits in the area codes (2, 4 and 6), and also select the levels of a lookup.
+"""
 
 from __future__ import annotations
 
@@ -76,11 +80,14 @@ ABOVE_PROVINCE: Final = (LocationLevel.NATION, LocationLevel.REGION, LocationLev
 class Location(NamedTuple):
     """An area with its code, or with its name where it has no code."""
 
+    # The area code.
     area: str | None = None
     level: LocationLevel | None = None
+    # The name of a location that has no code.
     place: str | None = None
     within: str | None = None
     """The code of the area that contains a place without a code."""
+    # The original text, if it matched the area's name only approximately.
     guessed_from: str | None = None
 
     @property
@@ -110,6 +117,7 @@ def locate_code(code: str) -> Location:
     level = {PROVINCE: LocationLevel.PROVINCE, DISTRICT: LocationLevel.DISTRICT, TAMBON: LocationLevel.TAMBON}.get(
         len(digits)
     )
+    # For an unknown code, `full_name` returns the code itself or the name of the parent area.
     if level is None or full_name(digits) in (digits, full_name(digits[:-2])):
         return Location(place=code)
     return Location(f"TH-{digits}" if level is LocationLevel.PROVINCE else digits, level)
@@ -159,8 +167,8 @@ def locate_region(text: str) -> Location:
 def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | None]]:
     """Return the names that repeat a measure for another area, each as that measure and that area.
 
-    Examples are `รายได้ของประเทศ` beside `รายได้`, `ค่าเฉลี่ยภาคเหนือ` and `ระดับภาค`. The area is None for `จังหวัด`, which is
-    the table's own province. An empty name stands for values that only the title names.
+    An example is `รายได้ของประเทศ` (income of the country) beside `รายได้` (income). The area is None for `จังหวัด`
+    (province), which is the table's own province. An empty name stands for values that only the title names.
     """
     split_names = {name: _split_area(name) for name in names}
     counts = Counter(measure for measure, _area in split_names.values())
@@ -197,9 +205,13 @@ def _split_area(text: str) -> tuple[str, Location | None]:
 
 def area_in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     """Return the smallest area that a title or the name of a sheet mentions."""
-    alone = locate(text, (DISTRICT, PROVINCE), provinces)
-    if alone.is_certain and alone.level is not LocationLevel.LOCAL_GOVERNMENT and any(map(str.isalpha, text)):
-        return alone
+    whole_text_area = locate(text, (DISTRICT, PROVINCE), provinces)
+    if (
+        whole_text_area.is_certain
+        and whole_text_area.level is not LocationLevel.LOCAL_GOVERNMENT
+        and any(map(str.isalpha, text))
+    ):
+        return whole_text_area
     text = canonical(text)
     plain = plain_heading(text)
     group = max((name for name in _group_names() if not name.isascii() and name in plain), key=len, default="")
@@ -217,6 +229,7 @@ def area_in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
         for extra_words in range(_MAX_NAME_WORDS)
     }
     codes = {code for phrase in phrases if (code := province_code(phrase))}
+    # A province mentioned with "excluding" or "and vicinity" is not the table's area.
     if len(codes) == 1 and not re.search("ไม่รวม|ยกเว้น|ปริมณฑล|exclud", text):
         return locate_code(codes.pop())
     regions = [

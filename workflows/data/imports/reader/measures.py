@@ -1,4 +1,9 @@
-"""Reads the measure, unit, years and provisional marks from a table's titles, headings and notes."""
+"""Reads the measure, unit, years and provisional marks from an imported table's titles and notes.
+
+The measure is the name of the statistic. A title can also contain a division (a phrase such as "by sex"), a span (a
+part of the year) and an edition date (when the table was made or revised). These must not be mistaken for the measure
+or for the period of the values.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,7 @@ _UNITS: Final = (
     r"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:(?:million|thousand)s? (?:of )?|1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
     r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
 )
+# Matches any unit after the word "unit" (group `called`), or a known unit in brackets (group `known`).
 _UNIT: Final = re.compile(
     r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
     rf"|$)|[(\[] ?(?P<known>{_UNITS})(?:(?<=[ก-๙.])[ :]{{1,3}}[a-z][a-z. ]{{1,30}})? ?[)\]]",
@@ -64,6 +70,7 @@ _EDITION: Final = re.compile(
 """The words before the date on which a table was made."""
 _FORECAST: Final = re.compile("พยากรณ์|คาดการณ์|ประมาณการ|forecast", re.IGNORECASE)
 _AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
+# Leading words that add nothing to a name, such as "of", "in" and "data".
 _FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")
 _PARENTHESES: Final = re.compile(r"\(([^()]*)\)")
 _BASE_YEAR: Final = re.compile(
@@ -188,14 +195,15 @@ def read_titles(texts: Sequence[str]) -> Title:
     If several lines name a measure, Thai lines are preferred, then lines with a table number or a unit, and then the
     lowest line.
     """
+    # Each candidate is (is Thai, has a table number or unit, line number, name), so the largest is the best.
     measures: list[tuple[bool, bool, int, str]] = []
     unit = None
     period = NO_PERIOD
     as_of = NO_PERIOD
     span = ""
     additions: list[str] = []
-    dated = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
-    for number, text in enumerate(dated.texts):
+    cleaned_titles = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
+    for line_number, text in enumerate(cleaned_titles.texts):
         rest, named_unit = split_unit(CONTINUED.sub("", text))
         unit = named_unit or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
@@ -204,28 +212,42 @@ def read_titles(texts: Sequence[str]) -> Title:
             continue
         table_prefix = _TABLE.match(rest)
         rest = rest[table_prefix.end() :] if table_prefix else rest
-        base = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
+        base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
         period = combine_periods(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
         undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
             span = months
             period = period if period.year else split_period(undated)[0]
-        rest, after = split_division(_repair_brackets(rest))
+        rest, trailing_words = split_division(_repair_brackets(rest))
         rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")
-        is_publisher = is_office(rest) and not (table_prefix or named_unit or after is not None)
+        is_publisher = is_office(rest) and not (table_prefix or named_unit or trailing_words is not None)
         if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
-            after = " ".join(filter(None, (after, *split_division(ending[1]))))
-        additions += filter(None, [_extra_title_words(after or "")])
+            trailing_words = " ".join(filter(None, (trailing_words, *split_division(ending[1]))))
+        additions += filter(None, [_extra_title_words(trailing_words or "")])
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append(
-                (not rest.isascii(), bool(table_prefix or named_unit), number, " ".join([*rest.split(), *base]))
+                (
+                    not rest.isascii(),
+                    bool(table_prefix or named_unit),
+                    line_number,
+                    " ".join([*rest.split(), *base_years]),
+                )
             )
     period = period if period.year else combine_periods(period, as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
     measure = measure or next(iter(additions), None)
     lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
-    return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of), dated.is_forecast)
+    return Title(
+        measure,
+        unit,
+        period,
+        span,
+        lines,
+        cleaned_titles.doubt,
+        cleaned_titles.is_edition or any(as_of),
+        cleaned_titles.is_forecast,
+    )
 
 
 def _repair_brackets(text: str) -> str:
@@ -259,51 +281,54 @@ def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
     separate from the year of the title, either in a forecast or among words that do not explain it.
     """
     cleaned = list(texts)
-    doubt = NO_PERIOD
-    is_edition = False
+    alternative_period = NO_PERIOD
+    has_edition_date = False
     is_forecast = any(_FORECAST.search(text) for text in texts if not is_note([text]))
-    for number, text in enumerate(texts):
+    for line_number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
         bracketed = [match.span() for match in _PARENTHESES.finditer(text) if not _BASE_YEAR.fullmatch(match[0])]
         editions = [match for match in _EDITION.finditer(text) if begins_with_period(text[match.end() :])]
-        separate = [*bracketed, *_second_date(text)]
+        separate_ranges = [*bracketed, *_second_date(text)]
+        # Try the character ranges that may hold such a date, and handle only the first that does.
         for start, end in [
             *bracketed,
             *((match.start(), len(text)) for match in editions[:1]),
-            *separate,
+            *separate_ranges,
             (0, len(text)),
         ]:
             part = _AS_OF.sub("", text[start:end])
             rest = f"{text[:start]} {text[end:]}".strip()
             period, words = split_period(part.strip("()"))
             others = [
-                split_period(_AS_OF.sub("", title))[0] for title in (*cleaned[:number], rest, *cleaned[number + 1 :])
+                split_period(_AS_OF.sub("", title))[0]
+                for title in (*cleaned[:line_number], rest, *cleaned[line_number + 1 :])
             ]
             years = {other.year for other in others if other.year and not any(other[1:])}
             is_introduced = any(start <= match.start() < min(end, start + 2) for match in editions)
+            # `period[1:]` is the quarter, month and day.
             if not any(period) or not (any(period[1:]) or is_introduced):
                 continue
             if is_introduced and (years or (start, end) in bracketed):
-                cleaned[number] = rest
-                is_edition = True
+                cleaned[line_number] = rest
+                has_edition_date = True
             elif is_introduced and any(period[1:]):
-                cleaned[number] = without_months(text)
-                doubt = period
+                cleaned[line_number] = without_months(text)
+                alternative_period = period
             elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
-                cleaned[number] = rest or words
-                doubt = period
-            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate)):
-                cleaned[number] = rest if (start, end) in separate else without_months(text)
-                doubt = combine_periods(period, ParsedPeriod(min(years)))
+                cleaned[line_number] = rest or words
+                alternative_period = period
+            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate_ranges)):
+                cleaned[line_number] = rest if (start, end) in separate_ranges else without_months(text)
+                alternative_period = combine_periods(period, ParsedPeriod(min(years)))
             else:
                 continue
             break
-    return _CleanedTitles(cleaned, doubt, is_edition, is_forecast)
+    return _CleanedTitles(cleaned, alternative_period, has_edition_date, is_forecast)
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:
-    """Return the end of a title if it follows a year and has a year of its own."""
+    """Return the character range after a title's first year if it has another year, or else an empty list."""
     years = [*re.finditer(r"(?<![\d/-])(?:25|20)\d\d(?:/\d+)?", text)]
     return [(years[0].end(), len(text))] if years[1:] and "(" not in text else []
 

@@ -23,42 +23,52 @@ _OWN_REGISTER: Final = "ท้องถิ่น"
 
 
 def with_office_parts(
-    rows: list[ValueRow], findings: list[ReaderFinding], incomplete: Collection[str | None], *, lists_offices: bool
+    rows: list[ValueRow],
+    findings: list[ReaderFinding],
+    incomplete_provinces: Collection[str | None],
+    *,
+    lists_offices: bool,
 ) -> list[ValueRow]:
-    """Mark the districts and tambons whose figures leave out a local government, except in `incomplete` provinces."""
+    """Mark the districts and tambons (subdistricts) whose figures leave out a local government.
+
+    The rows of `incomplete_provinces` were not all read, so they stay unmarked. `lists_offices` means that the table's
+    heading calls its areas registration offices.
+    """
     locations = {row.subject.location for row in rows}
-    local = {
+    local_governments = {
         location for location in locations if location.level is LocationLevel.LOCAL_GOVERNMENT and not location.area
     }
-    if not local and not lists_offices:
+    if not local_governments and not lists_offices:
         return rows
     by_province: defaultdict[str | None, list[ValueRow]] = defaultdict(list)
     for row in rows:
         by_province[row.subject.location.province].append(row)
-    with_register = {location.province for location in local if (location.place or "").startswith(_OWN_REGISTER)}
-    partial = set()
+    with_register = {
+        location.province for location in local_governments if (location.place or "").startswith(_OWN_REGISTER)
+    }
+    partial_provinces = set()
     for province, province_rows in by_province.items():
         are_whole = _are_districts_whole(province_rows, lists_offices=lists_offices)
         has_register_labels = lists_offices or province in with_register
         if (
             province
-            and province not in incomplete
+            and province not in incomplete_provinces
             and (are_whole is False or (are_whole is None and has_register_labels))
         ):
-            partial.add(province)
-    shared = {
+            partial_provinces.add(province)
+    shared_tambons = {
         _tambon_of(location) for location in locations if location.level is LocationLevel.TAMBON and not location.area
     }
-    parts = {
+    partial_areas = {
         location
         for location in locations
         if location.area
-        and location.province in partial
-        and (location.level is LocationLevel.DISTRICT or _tambon_of(location) in shared)
+        and location.province in partial_provinces
+        and (location.level is LocationLevel.DISTRICT or _tambon_of(location) in shared_tambons)
     }
-    if first := next((row for row in rows if row.subject.location in parts), None):
+    if first := next((row for row in rows if row.subject.location in partial_areas), None):
         findings.append(ReaderFinding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
-    return [_as_part(row) if row.subject.location in parts else row for row in rows]
+    return [_as_part(row) if row.subject.location in partial_areas else row for row in rows]
 
 
 def _are_districts_whole(rows: Sequence[ValueRow], *, lists_offices: bool) -> bool | None:

@@ -1,4 +1,7 @@
-"""Completes a header that a printed page repeats with blank cells, for the same periods or for further ones."""
+"""Completes the repeated headers of a statistical table that is laid out as printed pages.
+
+Later pages often leave some header cells blank. They show either the same periods or further ones.
+"""
 
 from __future__ import annotations
 
@@ -25,24 +28,29 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
     if not header:
         return sheet, []
     headings = [_texts(row) for row in header]
-    known = {value for row in header for value in row.values if value is not None}
-    known |= {format_cell_value(value) for value in known}
-    start = min((position for row in header for position in _periods(row)), default=0)
-    top = header[-1].number
+    header_values = {value for row in header for value in row.values if value is not None}
+    header_values |= {format_cell_value(value) for value in header_values}
+    first_period_column = min((position for row in header for position in _periods(row)), default=0)
+    last_header_row = header[-1].number
     rows: list[SheetRow] = []
-    left_out: list[int] = []
+    removed_rows: list[int] = []
     index = 0
     while index < len(sheet.rows):
         row = sheet.rows[index]
         block = sheet.rows[index : index + len(header)]
-        lacks_label = start > 0 and all(value is None or value in known for value in row.values[:start])
-        if row.number > top and lacks_label and _continues(block, header):
-            header = [_with_labels(repeated, first, start) for repeated, first in zip(block, header, strict=True)]
+        lacks_label = first_period_column > 0 and all(
+            value is None or value in header_values for value in row.values[:first_period_column]
+        )
+        if row.number > last_header_row and lacks_label and _continues(block, header):
+            header = [
+                _with_labels(repeated, first, first_period_column)
+                for repeated, first in zip(block, header, strict=True)
+            ]
             headings = [_texts(row) for row in header]
-            known |= {value for row in header for value in row.values if value is not None}
+            header_values |= {value for row in header for value in row.values if value is not None}
             rows += header
             index += len(header) - 1
-        elif row.number <= top or known.isdisjoint(row.values):
+        elif row.number <= last_header_row or header_values.isdisjoint(row.values):
             rows.append(row)
         elif _repeats(block, headings):
             below = sheet.rows[index + len(header) : index + len(header) + 1]
@@ -52,11 +60,11 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
             ]
             index += len(header) - 1
         elif not _is_in_other_header(sheet, index) and any(_repeats([row], [texts]) for texts in headings):
-            left_out.append(row.number)
+            removed_rows.append(row.number)
         else:
             rows.append(row)
         index += 1
-    return (sheet if rows == sheet.rows else replace(sheet, rows=rows)), left_out
+    return (sheet if rows == sheet.rows else replace(sheet, rows=rows)), removed_rows
 
 
 def _texts(row: SheetRow) -> dict[int, str]:
@@ -80,9 +88,9 @@ def _continues(rows: Sequence[SheetRow], header: Sequence[SheetRow]) -> bool:
     before: list[ParsedPeriod] = []
     after: list[ParsedPeriod] = []
     has_words = False
-    for row, first in zip(rows, header, strict=True):
-        old = _periods(first)
-        headings = _texts(first)
+    for row, header_row in zip(rows, header, strict=True):
+        old = _periods(header_row)
+        headings = _texts(header_row)
         start = min(old, default=len(row.values))
         if any(position < start and headings.get(position) != text for position, text in heading_cells(row)):
             return False
@@ -109,9 +117,9 @@ def _are_next_years(periods: Sequence[ParsedPeriod], before: Sequence[ParsedPeri
     return is_regular and min(abs(year - other) for year in new for other in old) <= _MAX_YEAR_GAP
 
 
-def _with_labels(row: SheetRow, first: SheetRow, start: int) -> SheetRow:
+def _with_labels(row: SheetRow, header_row: SheetRow, first_period_column: int) -> SheetRow:
     """Fill the blank cells to the left of the periods."""
-    cells = zip_longest(row.values, first.values[:start])
+    cells = zip_longest(row.values, header_row.values[:first_period_column])
     values: list[Value] = [heading if cell is None else cell for cell, heading in cells]
     return row if values == list(row.values) else SheetRow(row.number, values)
 
@@ -135,7 +143,7 @@ def _has_values(row: SheetRow) -> bool:
     return len(filled) == 1 or any(read_number(value) is not None for value in filled[1:])
 
 
-def _fill_blank_headings(row: SheetRow, first: SheetRow, nearby_rows: Sequence[SheetRow]) -> SheetRow:
+def _fill_blank_headings(row: SheetRow, header_row: SheetRow, nearby_rows: Sequence[SheetRow]) -> SheetRow:
     """Fill the blank cells of the columns that the page uses."""
     width = max(
         position
@@ -144,6 +152,6 @@ def _fill_blank_headings(row: SheetRow, first: SheetRow, nearby_rows: Sequence[S
         if value is not None
     )
     values: list[Value] = [
-        heading if cell is None else cell for cell, heading in zip_longest(row.values, first.values[:width])
+        heading if cell is None else cell for cell, heading in zip_longest(row.values, header_row.values[:width])
     ]
     return row if values == list(row.values) else SheetRow(row.number, values)

@@ -1,4 +1,7 @@
-"""The period of a statistical value: a year, a quarter, a month or a day."""
+"""Parses the period of a statistical value from Thai or English text: a year, quarter, month or day.
+
+Years such as 2565 are in the Buddhist Era, which is 543 years ahead. A fiscal year begins in October.
+"""
 
 from __future__ import annotations
 
@@ -32,10 +35,13 @@ _QUARTER: Final = re.compile(
 _MM: Final = r"(?P<month>0?[1-9]|1[0-2])"
 _YYYY: Final = r"(?P<year>(?:19|20|25)\d\d)"
 _NUMERIC: Final = (re.compile(rf"{_YYYY}(?:[-/mM]|(?=\d\d$)){_MM}"), re.compile(rf"{_MM}[-/]{_YYYY}"))
+# The civil registry's format YYMM, with a Buddhist year.
 _REGISTRY: Final = re.compile(rf"(?P<year>[3-9]\d)(?=\d\d$){_MM}")
 _DATE: Final = re.compile(r"\d{1,4}[-/.]\d\d?[-/.]\d\d|\d\d? ?[^\d(]{3,18}\d{2,4}$|\d{8}$")
 _FILLER: Final = re.compile(rf"(?:{YEAR_PREFIX}|[\s/_()-])*", re.IGNORECASE)
+# Two-digit years from this number on are Buddhist years.
 _SHORT_BUDDHIST_FROM: Final = 40
+# A part of a year: a range of months or quarters, "first 6 months" or a half-year.
 _SPAN: Final = re.compile(
     rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{_MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
     rf"(?:\d\d? |เดือน)?(?P<last>{_MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"

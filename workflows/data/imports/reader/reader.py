@@ -1,7 +1,9 @@
-"""Finds the indicator tables in a file and reads them as series of values.
+"""Finds the statistical tables in an uploaded file and reads them as series of values.
 
-The reader completes the names of regions that a table writes without `ภาค`. For a plan, the series can be reduced to
-what it stores: the yearly values of its own area.
+The entry point is `read_indicators`. Each series is an `IndicatorLine`, and a finding is a warning for the import
+preview. The `Interpreter` records each decision on how to read the file (a choice), applies the user's answers and
+collects open questions. The importing unit is the province or cluster that uploads the file. For a plan, only the
+yearly values of that unit are kept.
 """
 
 from __future__ import annotations
@@ -51,6 +53,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, gues
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 
+# The ways to turn monthly, quarterly or daily values into a yearly one.
 SUM = "sum"
 MEAN = "mean"
 LAST = "last"
@@ -170,14 +173,18 @@ def read_indicators(
 ) -> IndicatorList:
     """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
 
-    With `for_plan`, the result holds only yearly values of the importing unit. `said` maps column keys to the fields
-    that the user chose. `without_subject` has the keys of the subjects to leave out of the names, and `other_provinces`
-    is the default for reading or skipping other provinces. The other arguments are the same as for `read_projects`.
+    `province` is the code of the importing unit, and `members` are its provinces if it is a cluster. `column_fields`
+    maps column keys to the fields that the user chose, and `choices` holds the user's other answers. With `for_plan`,
+    the result holds only yearly values of the importing unit.
+
+    `omitted_subject_keys` identifies the table subjects (topics from titles) to leave out of the series' names.
+    `other_provinces` is the default for the rows of other provinces: "read" or "skip".
 
     Raises:
         FileUnreadable: The file has no such table; `reason` says why.
     """
     table_kind = replace(TABLES, fields=(*FIELDS, ISSUE)) if for_plan else TABLES
+    # `interpret` may read the file several times, so keep the tables of each attempt.
     passes: list[tuple[Sequence[IndicatorLine], Sequence[TableFacts]]] = []
 
     def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[IndicatorLine]:

@@ -1,4 +1,9 @@
-"""Finds the area of each row, where the hierarchy is given by several columns or by the order of the rows."""
+"""Finds the area of each row of an imported statistical table.
+
+The hierarchy of provinces, districts and tambons (subdistricts) is given either by several columns or by the order of
+the rows. A field is the meaning of a column: `OF_PROVINCE` holds provinces, and `PLACE` holds areas of any level. The
+code looks for the Thai words ประเทศ (country), จังหวัด (province), เขต (zone) and อื่น (other).
+"""
 
 from __future__ import annotations
 
@@ -38,7 +43,7 @@ class RowArea(NamedTuple):
     location: Location
     is_total: bool = False
     part: str = ""
-    """A part of the area above it, such as `ในเขตเทศบาล`."""
+    """A part of the area above it, such as `ในเขตเทศบาล` (inside municipalities)."""
 
 
 class RowAreas:
@@ -53,7 +58,8 @@ class RowAreas:
         self._block: Location | None = None  # the area that the last heading row named
         self._last = whole
         self._parent = whole.area  # the area that contains the local governments which follow
-        self._summed: dict[Location, None] = {}  # the provinces since the last total
+        self._summed: dict[Location, None] = {}  # used as an ordered set
+        # Whether totals follow their parts. It is None until the first total is read.
         self._are_totals_below: bool | None = None
 
     def find(self, text: str, field: str = PLACE) -> Location:
@@ -84,7 +90,8 @@ class RowAreas:
         if not self.layout.areas:
             return RowArea(self._last)
         location: Location | None = None
-        before = ("", "")
+        # The text and the field of the last cell that gave an area.
+        previous_cell = ("", "")
         part = ""
         for position in (position for position in self.layout.areas if position in labels):
             text = canonical(labels[position])
@@ -92,7 +99,7 @@ class RowAreas:
             named = _with_code(
                 self.find(text, field), labels.get(self.layout.codes.get(position, -1)), adjacent_area=location
             )
-            is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
+            is_translation = field in (previous_cell[1], PLACE) and text.isascii() != previous_cell[0].isascii()
             is_repeat = position in self.layout.translations and (
                 part or (location and (location.is_certain or not named.area))
             )
@@ -108,7 +115,7 @@ class RowAreas:
             if location and _is_no_smaller(named, location):
                 if (
                     named.area == location.area is not None
-                    or field == before[1]
+                    or field == previous_cell[1]
                     or field not in (OF_DISTRICT, OF_TAMBON)
                 ):
                     continue  # a translation, or the region that follows from the province
@@ -119,7 +126,7 @@ class RowAreas:
                     else Location(place=text)
                 )
             location = self._complete_location(named, field, location)
-            before = (text, field)
+            previous_cell = (text, field)
         if part and not location:
             location = locate_code(self._last.within) if "เขต" in part and self._last.within else self._last
         return RowArea(location, part=part) if location else None
@@ -131,7 +138,7 @@ class RowAreas:
         name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
         district = self._district
-        block = self._block
+        heading_area = self._block
         self._district = self.whole.district
         summed = list(self._summed)
         self._summed = {}
@@ -144,18 +151,18 @@ class RowAreas:
                 locate_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
             )
         elif _LARGER_AREA_LABEL.search(text):
-            around = (block, self._subtotal(text, summed), self.whole)
+            around = (heading_area, self._subtotal(text, summed), self.whole)
             location = next(
                 (candidate for candidate in around if candidate and candidate.level in ABOVE_PROVINCE), Location()
             )
-        elif "จังหวัด" in text and (province := (block or self.whole).province):
+        elif "จังหวัด" in text and (province := (heading_area or self.whole).province):
             location = locate_code(province)
         elif text == "จังหวัด" and len(self._provinces) == 1:  # "province", compared with the country
             location = locate_code(self._provinces[0])
         elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not GRAND_TOTAL_WORDS.search(text):
             location = locate_code(district)
-        elif block and (block.province or (self._has_subtotals and not GRAND_TOTAL_WORDS.search(text))):
-            location = block
+        elif heading_area and (heading_area.province or (self._has_subtotals and not GRAND_TOTAL_WORDS.search(text))):
+            location = heading_area
         else:
             subtotal = self._subtotal(text, summed) if total else None
             location = subtotal or self.whole

@@ -1,6 +1,10 @@
-"""Reads the values of one sheet. Each gets its measure, unit, area and period from its row, its column or a title.
+"""Reads the values of one sheet of imported statistics.
 
-The reader completes row labels that a table writes only once for a group or wraps over several rows.
+Each value gets a period and a subject (its measure, unit and area) from its row, its column or a title. The reader
+completes row labels that a table writes only once for a group or wraps over several rows.
+
+A measure is the statistic that is reported, and a dimension is a category such as sex. A span is a part of a year, such
+as January to June. A mark is a footnote sign, which can mean that a value is provisional.
 """
 
 from __future__ import annotations
@@ -90,8 +94,8 @@ class Labels:
     def of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
         """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
         labels: dict[int, str] = {}
-        is_new = is_typed = False
-        last = max(
+        has_new_label = has_typed_label = False
+        last_label_column = max(
             (position for position in cells.texts if layout.labels.get(position, SOURCE) not in (SOURCE, STATUS)),
             default=-1,
         )
@@ -100,17 +104,19 @@ class Labels:
                 continue
             text = self._rows.text(cells, position, field)
             if text is None and position not in cells.texts and field != STATUS and position not in layout.indented:
-                continues = not is_new and (field in (UNIT, SOURCE) or (position < last and not is_typed))
+                continues = not has_new_label and (
+                    field in (UNIT, SOURCE) or (position < last_label_column and not has_typed_label)
+                )
                 if position in layout.written_once and not any(map(TOTAL.fullmatch, cells.texts.values())):
                     continues = True
-                is_required = field in (MEASURE, YEAR) and not (is_typed and position in layout.sublabels)
+                is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabels)
                 text = self._last.get(position) if continues or is_required else None
             if field in (MEASURE, DIMENSION) or position in layout.areas:
                 # "ไม่ระบุ" (unspecified) is a label.
                 text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
-                is_new = is_new or (text or "") != self._last.get(position)
-                is_typed = is_typed or position in cells.texts
-            is_typed = is_typed or (position + 1 in layout.sublabels and position in cells.texts)
+                has_new_label = has_new_label or (text or "") != self._last.get(position)
+                has_typed_label = has_typed_label or position in cells.texts
+            has_typed_label = has_typed_label or (position + 1 in layout.sublabels and position in cells.texts)
             is_only_total = position + 1 in layout.sublabels and all(
                 map(GRAND_TOTAL.fullmatch, layout.cells.samples[position])
             )
@@ -178,11 +184,12 @@ class DataSheetReader:
         self._rows = RowReader(sheet, findings, file.interpreter)
         self._sheet_title = self._title = self._group = read_titles([sheet.name or ""])
         self._labels = Labels(self._rows)
-        self._parent = ""  # the last measure, of which rows such as ชาย are parts
+        self._parent = ""  # the last measure, which rows such as ชาย (male) break down
         self._outer = ""  # the last label that is not nested
         self._year = 0  # the year of the last row, which applies to the months below it
         self._row_area: Location | None = None  # an area that is named in the column of the measures
         self._period: ParsedPeriod | None = None
+        # The title's month or quarter, if it applies to every year of the table.
         self._season = NO_PERIOD
         self._span = ""
         self._dated: dict[object, list[_DatedColumns]] = {}  # cached for the last row's period, which most rows share
@@ -232,7 +239,7 @@ class DataSheetReader:
 
     def _apply_description(self, pages: Sequence[_Page]) -> list[ValueRow]:
         """Decide the subject and the units once for the printed pages that share a title."""
-        table, layout, title, _runs, _keys = pages[0]
+        table, layout, title, _value_rows, _keys = pages[0]
         value_rows = [value_row for page in pages for value_row in page.row_segments]
         if not value_rows:
             return []
@@ -364,16 +371,16 @@ class DataSheetReader:
             area = RowArea(province_in(cells.texts[layout.cells.offices]))
         if role is RowRole.TOTAL and (area is None or area.location.level is None):
             area = areas.of_total("รวม")
-        dating = self._row_period(cells, labels, layout)
+        period_details = self._row_period(cells, labels, layout)
         if area and not layout.has_area_headings and self._file.skips_row(area.location):
             self._roles[cells.at] = RowRole.REJECTED
             return
-        if area is None or dating is None or not (labels or total or not layout.labels):
+        if area is None or period_details is None or not (labels or total or not layout.labels):
             is_total = any(map(TOTAL.fullmatch, labels.values()))
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
-        row_period, is_year_total, row_mark = dating
+        row_period, is_year_total, row_mark = period_details
         row = self._parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
         location = row.location
@@ -396,10 +403,10 @@ class DataSheetReader:
         table: SheetTable,
         layout: Layout,
         row: _RowLabels,
-        dating: tuple[ParsedPeriod, str | None],
+        period_and_mark: tuple[ParsedPeriod, str | None],
     ) -> Iterator[ValueRow]:
-        """Yield the figures of a row, grouped by subject. `dating` is the row's period and footnote mark."""
-        row_period, row_mark = dating
+        """Yield the figures of a row, grouped by subject."""
+        row_period, row_mark = period_and_mark
         typed = (cells.texts[position] for position in layout.figures if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         value_rows: dict[object, ValueRow] = {}
@@ -454,7 +461,7 @@ class DataSheetReader:
             yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
 
     def _note_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
-        """Record the development issue of each row. An empty cell repeats the one above it."""
+        """Record the development issue (plan theme) of each row. An empty cell repeats the one above it."""
         for position in layout.issue_columns[:1]:
             issue = ""
             for cells in rows:
@@ -493,7 +500,7 @@ class DataSheetReader:
 
     def _parse_labels(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _RowLabels:
         """Read the name, dimensions, unit, area and source from the labels of a row."""
-        words: list[tuple[str | None, str]] = []
+        name_parts: list[tuple[str | None, str]] = []
         location = area.location
         unit = stated_unit = next(
             (labels[position] for position in layout.columns_of(UNIT) if position in labels), None
@@ -515,15 +522,15 @@ class DataSheetReader:
             name, named_unit = (name, None) if stated_unit else split_unit(name)
             unit = named_unit or unit
             if name:
-                words.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
+                name_parts.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
         if area.part:
-            words.append((AREA_PART_DIMENSION, area.part))
+            name_parts.append((AREA_PART_DIMENSION, area.part))
         is_total = area.is_total or any(
-            (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
+            (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in name_parts
         )
         source = next((labels[position] for position in layout.columns_of(SOURCE) if position in labels), None)
         span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods)
-        return _RowLabels(tuple(words), unit, location, is_total, source, span)
+        return _RowLabels(tuple(name_parts), unit, location, is_total, source, span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
         """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
@@ -548,24 +555,24 @@ class DataSheetReader:
     def _build_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Combine a row's labels, a column's heading and the titles above them into a subject."""
         column_words = ((None, column.measure.removesuffix(column.part).strip()), (COLUMN_DIMENSION, column.part))
-        words = [*row.words, *((dimension, text) for dimension, text in column_words if text)]
-        name = " ".join(text for dimension, text in words if dimension is None)
-        above = "" if name else self._group.measure or self._title.measure or ""
+        name_parts = [*row.words, *((dimension, text) for dimension, text in column_words if text)]
+        name = " ".join(text for dimension, text in name_parts if dimension is None)
+        title_measure = "" if name else self._group.measure or self._title.measure or ""
         if span:
-            words.append((YEAR_PART_DIMENSION, span))
+            name_parts.append((YEAR_PART_DIMENSION, span))
         # Plans match indicators by name, so a label names its series with or without a classifying title.
         is_named = self._file.for_plan and any(
             dimension in layout.classes and not _is_part(text) for dimension, text in row.words
         )
-        start = "" if is_named else above
-        texts = (text for dimension, text in words if dimension != YEAR_PART_DIMENSION or text not in start)
-        measure = " ".join([start, *texts]).strip()
+        prefix = "" if is_named else title_measure
+        texts = (text for dimension, text in name_parts if dimension != YEAR_PART_DIMENSION or text not in prefix)
+        measure = " ".join([prefix, *texts]).strip()
         headings = (self._group.measure, self._title.measure, self._sheet_title.measure, self._outer)
         label = _without_repeat(name, column_words[0][1], layout)
         return ValueSubject(
             measure=measure or None,
-            name=label or above or None,
-            dimensions=tuple((dimension, text) for dimension, text in words if dimension),
+            name=label or title_measure or None,
+            dimensions=tuple((dimension, text) for dimension, text in name_parts if dimension),
             unit=column.unit
             or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
             location=column.location or row.location,

@@ -1,4 +1,7 @@
-"""The values that were read, and how they are grouped into series."""
+"""The values that were read from an imported statistical table, and how they are grouped into series.
+
+A measure is the statistic that is reported, such as population. A dimension is a category that divides it, such as sex.
+"""
 
 from __future__ import annotations
 
@@ -85,7 +88,8 @@ class IndicatorLine:
     """Whether the file labels the series as a total of areas, months or a dimension."""
     source: str | None
     label: str = ""
-    """The name without the subject of the table."""
+    """The name without the topic that the table's title adds to it."""
+    # The development issue (a theme of a plan) under which the series is listed.
     issue: str = ""
     figures: dict[ParsedPeriod, ValueCell] = field(default_factory=dict)
 
@@ -171,24 +175,26 @@ def _separate_sections(rows: Sequence[ValueRow]) -> Iterable[ValueRow]:
     """
     if len({subject.sections for subject, _figures in rows}) <= 1:
         return rows
-    seen: dict[object, tuple[tuple[str, ...], Decimal]] = {}
-    first: dict[object, ValueSubject] = {}
-    needed: defaultdict[str | None, set[int]] = defaultdict(set)
+    first_values: dict[object, tuple[tuple[str, ...], Decimal]] = {}
+    first_subjects: dict[object, ValueSubject] = {}
+    needed_levels: defaultdict[str | None, set[int]] = defaultdict(set)
     for subject, figures in rows:
         key = _series_key(subject)
-        first_subject = first.setdefault(key, subject)
-        others = {first_subject.sections} if first_subject.dimensions and first_subject.name != subject.name else set()
+        first_subject = first_subjects.setdefault(key, subject)
+        conflicting_sections = (
+            {first_subject.sections} if first_subject.dimensions and first_subject.name != subject.name else set()
+        )
         for figure in figures:
             if figure.value is None:
                 continue
-            sections, value = seen.setdefault((key, figure.period), (subject.sections, figure.value))
+            sections, value = first_values.setdefault((key, figure.period), (subject.sections, figure.value))
             if value != figure.value:
-                others.add(sections)
-        for sections in others - {subject.sections}:
-            needed[subject.measure].add(
+                conflicting_sections.add(sections)
+        for sections in conflicting_sections - {subject.sections}:
+            needed_levels[subject.measure].add(
                 next(level for level, text in enumerate(sections) if text != subject.sections[level])
             )
-    return (ValueRow(_in_section(subject, needed[subject.measure]), figures) for subject, figures in rows)
+    return (ValueRow(_in_section(subject, needed_levels[subject.measure]), figures) for subject, figures in rows)
 
 
 def _in_section(subject: ValueSubject, levels: set[int]) -> ValueSubject:

@@ -1,4 +1,7 @@
-"""Finds the subject of a table in its title, such as the crop whose area and output the columns give."""
+"""Finds the subject of an imported table in its title, such as the crop whose output the columns give.
+
+The subject completes labels that are too vague to name a statistic, so that "yield" becomes "yield (rice)".
+"""
 
 from __future__ import annotations
 
@@ -19,6 +22,7 @@ _QUANTITY: Final = (
 )
 _QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
 """Generic quantities, such as area or price, which do not name a measure without a subject."""
+# Leading words that name no subject, such as "table", "report" and "statistics of".
 _GENERIC: Final = re.compile(
     r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|สถานการณ์|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
     r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
@@ -35,6 +39,7 @@ _PLAN: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|�
 _SECTORS: Final = re.compile(
     r"(?:เศรษฐกิจ|สังคม|สิ่งแวดล้อม|ทรัพยากร(?:ธรรมชาติ)?|ความมั่นคง|คุณภาพชีวิต|การศึกษา|สาธารณสุข|ด้าน|และ|[\s,])+"
 )
+# `subject_of` replaces each quantity with \0. This matches the marker with the conjunctions around it.
 _DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
 _LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
@@ -42,7 +47,7 @@ _MIN_SUBJECT_LETTERS: Final = 2
 
 
 def is_quantity(label: str) -> bool:
-    """Return whether a label says only what is measured, such as `ผลผลิต`, and not of what."""
+    """Return whether a label is only a generic quantity, such as `ผลผลิต` (output), without a subject."""
     return _QUANTITIES.fullmatch(label.replace(" ", "") if not label.isascii() else label) is not None
 
 
