@@ -27,9 +27,8 @@ class SeriesSummary:
     """The latest number of a series, with its context."""
 
     series: Series
-    recent: list[
-        ValueVersion
-    ]  # ends with the latest number, or with the latest reason if there has never been a number
+    # Ends with the latest number. If the series never had one, it ends with the latest missing value.
+    recent: list[ValueVersion]
     source: Batch
     change: ChangeFromPrevious | None
     wider: dict[str, ValueVersion]  # the same period in the cluster, region and nation, by code or name
