@@ -1,4 +1,7 @@
-"""Views in which planners close a reviewing body's remark with evidence, or carry it forward."""
+"""Views in which planners close a reviewing body's remark with evidence, or carry it forward.
+
+The database and the URLs call a remark an observation.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +57,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         with reading() as read:
             if read.session.get_one(Observation, observation_id).proof != closing.proof:
                 raise  # A colleague closed it first. The error page shows the user's text again.
+        # "due" is the warning style.
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")

@@ -1,4 +1,8 @@
-"""Finds plans, cycles, chapters, projects and letters for the global search."""
+"""Finds plans, cycles, chapters, projects and letters for the global search.
+
+Each source has one function that finds ranked hits and one that describes them. In an index entry, `record` is the
+plan's ID and `part` is the UID of an object in it. The working copy is a plan's editable draft.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ from workflows.plans.states import DocumentState
 from workflows.plans.tracking.plan_status import pending_of, plan_statuses
 
 _working_copy: Final = once_per_reading(load_working_copy)
+# The style of the status badge for each plan state: "due" is a warning and "late" an error.
 _TONES: Final = {"announced": "done", "approved": "done", "submitted": "brand", "returned": "due", "rejected": "late"}
 
 

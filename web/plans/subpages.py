@@ -1,4 +1,8 @@
-"""The pages about plans and cycles that the search offers."""
+"""The pages about plans and cycles that the search offers.
+
+Each has an endpoint and optional extra keywords. The function of each group finds the plan or cycle that the pages'
+URLs need for the current user.
+"""
 
 from __future__ import annotations
 

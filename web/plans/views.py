@@ -118,6 +118,7 @@ class PlanListRow:
 
     row: PlanRow
     stage: str
+    # The name of the pending step.
     name: str
     assignee_names: str
     working_days: int | None
@@ -147,7 +148,8 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     people = directory()
     visibility = sight()
     plans = list_plans(session, visibility, criteria.as_filter(), now=read.now, page=criteria.page)
-    if criteria.state not in LATENESS:  # These filters show the overdue task, even if it is a side task.
+    # These filters show the overdue task, even if the plan can continue without it.
+    if criteria.state not in LATENESS:
         plans = on_main_line(read, plans)
     groups = {group for row in plans.rows if row.waiting for group in row.waiting.groups}
     titles = people.group_titles(session, groups) if groups else {}
@@ -157,6 +159,7 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     for row in plans.rows:
         waiting = row.waiting
         assignees = ", ".join(titles[group] for group in waiting.groups) if waiting else ""
+        # A partner organisation must not learn which office was asked for its opinion.
         if waiting and waiting.element_id == OPINING[1] and is_partner(row.plan):
             assignees = an_invited_office()
         display_rows.append(
@@ -181,7 +184,11 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
 
 @blueprint.app_template_global()
 def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
-    """Return a plan's tabs. A registered plan has none, and neither has an office that sees only its own part."""
+    """Return a plan's tabs.
+
+    A plan that was only registered after its approval elsewhere has none. An office that sees only its own part gets
+    none either.
+    """
     is_own = reader_of(current_user.actor.capacity, document) is Reader.OWN
     with current_or_new_reading() as read:
         is_on_page = request.blueprints[-1] == blueprint.name  # These views have checked the access.

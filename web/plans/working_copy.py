@@ -1,4 +1,7 @@
-"""Loads a plan's working copy for the current user, and builds the URLs of its fields."""
+"""Loads a plan's working copy (its editable draft) for the current user, and builds its fields' URLs.
+
+The plan's own unit sees all of it. Another office sees only the parts that are assigned to it.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,8 @@ class Workspace:
     whole: Content  # The complete content, for calculations only. It must never be displayed.
     may_write: bool  # Whether the user may edit all of `content`.
     edition: int  # The number of the edition that receives changes.
-    sealed: int | None  # The number of the last edition, if it is sealed and no new one has been started.
+    # The number of the last edition, if it is submitted (read-only) and no new one has been started.
+    sealed: int | None
 
     @property
     def key(self) -> str:
@@ -78,7 +82,7 @@ def load_workspace(
 ) -> Workspace:
     """Return the working copy of the plan that a URL names.
 
-    With `or_parts`, an office gets the parts that are assigned to it.
+    With `allow_assigned_parts`, an office gets the parts that are assigned to it.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.

@@ -1,4 +1,8 @@
-"""The form that records a letter in answer to a task, and the description of its approval request."""
+"""The form with which staff complete a task from a paper letter.
+
+The letter is an agency's reply, a province's letter to its cluster, or a signature by hand. A second person must
+confirm the record, and this module also describes the request to them.
+"""
 
 from __future__ import annotations
 
@@ -155,6 +159,7 @@ def _describe_task_letter(read: Reading, command: TaskLetter) -> CommandDescript
     task = read.tasks.get(command.task_id)
     kind = type(command)
     answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
+    # Add the form's answers as pairs of a label and a text.
     facts = [(_("Task"), format_task_title(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")
     if isinstance(command, RecordSignature):

@@ -1,4 +1,8 @@
-"""Adds a link to a task's page for recording the task, or related work, from paper."""
+"""Adds a link to a task's page for recording the task, or related work, from paper.
+
+A second person must confirm such a record. "Before adoption" is work that a unit did before it began to use the
+application.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ from workflows.plans.paper_records.recording import subject_of
 from workflows.plans.paper_records.wet_signatures import RecordSignature, are_allowed
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
+# The steps at which the link for work done before adoption is offered.
 _FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
 _CLOSE_COLLECTION_STEP: Final = "close_collection"
 

@@ -1,4 +1,9 @@
-"""Views that list a plan's paper records and enter new ones."""
+"""Views that list a plan's paper records and enter new ones.
+
+A paper record is a reply, decision or signature that was made outside the application, and a second person must confirm
+it. A wet signature is a signature by hand. "Before adoption" is work that a unit did before it began to use the
+application.
+"""
 
 from __future__ import annotations
 

@@ -34,6 +34,7 @@ class AnalysisResults:
 
 def read_analysis_results(read: Reading, document: Document, page: PlanPage) -> AnalysisResults | None:
     """Return the results from the audit log, or None if the user may not read the plan-level files."""
+    # What the user may read depends on the position in which they work (`capacity`).
     reader = reader_of(current_user.actor.capacity, document)
     instance_id = page.summary.instance_id
     if instance_id is None or not (

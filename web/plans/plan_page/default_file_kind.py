@@ -38,4 +38,5 @@ def default_file_role(page: PlanPage, step: str) -> FileRole:
         return FileRole.PLAN
     was_meeting_held = any(round_.held_on for round_ in page.rounds)
     missing = (role for role in FileRole if role in draft.missing)
+    # Files that list people can exist only after the consultation meeting.
     return next((role for role in missing if was_meeting_held or role not in NAMING_PEOPLE), FileRole.PLAN)

@@ -1,4 +1,9 @@
-"""Builds the panel above a decision form, with the edition's files and the warnings about them."""
+"""Builds the panel above a decision form, with the edition's files and the warnings about them.
+
+An edition is a numbered version of a plan. A "sending" is the record of its submission to the next step: from the
+planners to the unit's committee, and then to the signer. A step can be skipped by an administrator, which is recorded
+as a decision with the outcome `SKIPPED`. A custom step is one that an office added to the process.
+"""
 
 from __future__ import annotations
 
@@ -69,14 +74,15 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         for decision in decisions
         if decision.body in SIGNERS and decision.edition == number and decision.outcome != DecisionOutcome.RETURN
     ]
+    # The edition is being signed for submission, or the task belongs to a process outside the plan.
     leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key
     edition = next((candidate for candidate in page.editions if candidate.number == number), None)
     latest_resolution = last_unskipped_resolution(decisions) if leaves_the_unit else None
-    passed_over = _latest_committee_skip(decisions, number) if leaves_the_unit else None
+    committee_skip = _latest_committee_skip(decisions, number) if leaves_the_unit else None
     resolution = (
         latest_resolution
         if latest_resolution
-        and (latest_resolution.edition != number or (passed_over and not latest_resolution.consents))
+        and (latest_resolution.edition != number or (committee_skip and not latest_resolution.consents))
         else None
     )
     explained = [
@@ -94,7 +100,7 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         others=tuple(other_edition for other_edition in page.editions if other_edition.number != number),
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
-        passed_over=passed_over,
+        passed_over=committee_skip,
         unchanged=_unchanged_sending(page, task) if edition is not None else None,
         unamended=_count_unapplied_opinions(page, task, number),
         unheard=unheard_sectors(page.consultations, number) if task.element_id == SIGNING else {},

@@ -1,4 +1,7 @@
-"""Provides a plan's forecast and the latest safe dates of its steps."""
+"""Provides a plan's forecast and the latest safe dates of its steps.
+
+A step's latest safe date is the last day on which it can end so that the plan still meets its deadlines.
+"""
 
 from __future__ import annotations
 

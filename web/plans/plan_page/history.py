@@ -1,4 +1,9 @@
-"""Builds a plan's history from its completed steps, decisions, editions and rescheduled deadlines."""
+"""Builds a plan's history from its completed steps, decisions, editions and rescheduled deadlines.
+
+A "sending" passes an edition to the next step, and a submission is the signed letter to the national level. A circular
+is the letter that announces the Cabinet's decision. A custom step is one that an office added to the process, and
+`checks` holds the results of such steps.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,7 @@ class PlanEvent:
     icon: str
     text: str
     actor: str = ""
+    # The position in which the actor worked.
     capacity: str = ""
     on_behalf_of: str = ""  # The colleague for whom the actor was substituting.
     outcome: str = ""

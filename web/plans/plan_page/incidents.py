@@ -28,11 +28,13 @@ class StuckNotice:
     cause: str
     administrators: list[str]
     incident_url: str
+    # The page on which an administrator gets the instance moving again.
     rescue_url: str
 
 
 def stuck_notice(read: Reading, document: Document, *, has_tasks: bool) -> StuckNotice | None:
     """Return the notice for a plan, or None if the plan is not stuck."""
+    # A submitted or finished plan has no tasks of its own, which does not mean that it is stuck.
     is_elsewhere = document.state in {DocumentState.SUBMITTED, *FINAL_STATES}
     stuck = find_stuck_instance(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
     if stuck is None:

@@ -1,4 +1,8 @@
-"""Prepares the overview on a plan's page: one edition, its book and its unnumbered letters."""
+"""Prepares the overview on a plan's page: one edition, its book and its unnumbered letters.
+
+The book is the whole plan as one document. An official letter gets its number after it is signed, so the page reminds
+the planners of letters that still lack one.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Assembles and renders the page of a plan for one user."""
+"""Assembles and renders the page of a plan for one user.
+
+`PlanPage` holds the plan's data, and `PlanView` filters it for the user's capacity, which is the position in which they
+work. A wait is a step that the plan is waiting for. An observation is a reviewing body's remark, and a sending is the
+record that an edition was submitted to the next step.
+"""
 
 from __future__ import annotations
 
@@ -100,6 +105,7 @@ MAX_HISTORY_EVENTS = 200
 class RemarkClosingInput:
     """The values entered to close a remark, which the form shows again after an error."""
 
+    # The ID of the remark.
     observation: int
     edition: str = ""
     proof: str = ""
@@ -134,6 +140,7 @@ class PlanView:
         self.now = read.now
         self.may_draft = may_draft(user, document)
         self.may_see_readers = may_see_readers(user, document)
+        # Whether the user belongs to the unit that writes the plan.
         self.is_own = reader_of(capacity, document) is Reader.OWN
         self.reads_working_copy = self.is_own and not hides_drafts
         self.is_closed = document.state in FINAL_STATES
@@ -432,6 +439,7 @@ def render_page(
     edition_context = edition_values(
         read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL}
     )
+    # A registered plan was made outside the application, so it has no process to show.
     if document.is_registered:
         return render_template(
             "registration/plan.html", document=document, view=view, problems=problems, **edition_context
@@ -493,9 +501,11 @@ def render_page(
         repair_url=repair_url(read, document),
         run=select_instance(instances, instance_id),
         limit=composition().settings.upload_limit,
+        # the upload form's options
         wanted=upload_choice or view.usual_upload(),
         closing=closing or RemarkClosingInput(0),
         problems=problems,
+        # no success message for the documents section
         told="",
         beside=False,
         back="",

@@ -1,4 +1,8 @@
-"""Describes a plan's status in one sentence: the pending step, who has it, its age and its due date."""
+"""Describes a plan's status in one sentence: the pending step, who has it, its age and its due date.
+
+Besides its own tasks, a plan can wait for the end of the public comment period (`WINDOW`), for the input of a cluster's
+provinces (`INTAKE`) or for the national review (`REVIEW`). All numbers of days are working days.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +37,9 @@ class Wait:
 
     stage: str
     name: str
+    # The positions that may do the step.
     groups: tuple[str, ...]
+    # The display names of those positions.
     assignee_names: tuple[str, ...]
     holder: str  # The assignee's name. It is empty if there is none or the step has several tasks.
     since: dt.datetime

@@ -45,11 +45,11 @@ class UnsentDraftNotice:
 def unsent_draft_notice(page: PlanPage) -> UnsentDraftNotice | None:
     """Return the notice for a submitted plan that has a newer draft, or None for any other plan."""
     summary = page.summary
-    sealed = [edition.number for edition in page.editions if edition.state != EditionState.DRAFT]
-    if summary.state not in (DocumentState.SUBMITTED, DocumentState.APPROVED) or not sealed:
+    submitted_numbers = [edition.number for edition in page.editions if edition.state != EditionState.DRAFT]
+    if summary.state not in (DocumentState.SUBMITTED, DocumentState.APPROVED) or not submitted_numbers:
         return None
     if page.editions[0].state != EditionState.DRAFT:
         return None
-    submitted_number = page.sendings[-1].edition if page.sendings else sealed[0]
+    submitted_number = page.sendings[-1].edition if page.sendings else submitted_numbers[0]
     has_passed = summary.awaits_circular or summary.state == DocumentState.APPROVED
     return UnsentDraftNotice(submitted_number, page.editions[0].number, has_passed)

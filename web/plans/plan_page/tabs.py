@@ -43,7 +43,7 @@ def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, 
     ]
 
 
-def parts_of(page: PlanPage, waits: int = 0) -> list[PlanPagePart]:
+def parts_of(page: PlanPage, open_step_count: int = 0) -> list[PlanPagePart]:
     """Return the parts, each with the number of its entries."""
 
     def count_files() -> int:
@@ -59,7 +59,7 @@ def parts_of(page: PlanPage, waits: int = 0) -> list[PlanPagePart]:
     is_action_plan = is_action_key(page.summary.plan_key)
     parts = [
         PlanPagePart("documents", _l("Editions and files"), "documents", count_files),
-        *([PlanPagePart("tasks", _l("Open tasks"), "overview", lambda: waits)] if waits else []),
+        *([PlanPagePart("tasks", _l("Open tasks"), "overview", lambda: open_step_count)] if open_step_count else []),
         PlanPagePart("history", _l("History"), "overview"),
         PlanPagePart("consultations", _l("Consultation"), "opinions", count_opinions),
         PlanPagePart("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", count_open_remarks),
@@ -81,7 +81,8 @@ def _describe_reply_count(page: PlanPage) -> str | None:
     """Return how many of the offices or provinces that were asked have replied."""
     is_cluster = page.summary.level == PlanLevel.CLUSTER
     if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
-        return None  # The replies were collected before adoption, so their number is unknown.
+        # The replies were collected before the unit used the application, so their number is unknown.
+        return None
     # A province may also have sent addenda.
     received_by_province = {row.province: row.received_at for row in page.inputs}
     reply_times = list(received_by_province.values()) if is_cluster else [row.returned_at for row in page.owed]

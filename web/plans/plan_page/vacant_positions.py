@@ -27,7 +27,7 @@ class VacancyNotice:
     own: str  # The user's own position, if it lets them fill the vacancies without asking anybody.
 
 
-def build_vacancy_notice(read: Reading, waits: Iterable[Wait], reader: str) -> VacancyNotice | None:
+def build_vacancy_notice(read: Reading, waits: Iterable[Wait], person_id: str) -> VacancyNotice | None:
     """Return the notice about the vacant positions that a plan is waiting for, or None if there are none."""
     awaited = {group for wait in waits for group in wait.groups}
     vacant = frozenset(awaited - filter_filled_positions(read.session, awaited, read.now)) if awaited else frozenset()
@@ -39,7 +39,9 @@ def build_vacancy_notice(read: Reading, waits: Iterable[Wait], reader: str) -> V
         :_MAX_CONTACTS_SHOWN
     ]
     title = directory().capacity_title
-    user_capacity = next((title(read.session, holder.capacity) for holder in appointers if holder.person == reader), "")
+    user_capacity = next(
+        (title(read.session, holder.capacity) for holder in appointers if holder.person == person_id), ""
+    )
     return VacancyNotice(
         vacant, tuple(f"{holder.name} ({title(read.session, holder.capacity)})" for holder in contacts), user_capacity
     )

@@ -1,4 +1,4 @@
-"""The pages for a working copy's projects, and the project search and map across sealed plans."""
+"""The pages for a draft plan's projects, and the project search and map across submitted plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The access table entries for the project routes, which say who gets which response."""
+"""The access table entries for the project routes, which say who gets which response.
+
+A working copy is the editable draft of a plan. `YES` means success, `CHECKED` that access is allowed but the input is
+invalid (422), `CONFLICT` 409 and `UNKNOWN` 404.
+"""
 
 from __future__ import annotations
 

@@ -33,7 +33,10 @@ class AmountQuestion(Clash[str]):
 def hold_implausible(
     changed: Mapping[str, str], stored: Mapping[str, str], chosen: Collection[str]
 ) -> MergeResult[str]:
-    """Return the changed fields with the stored value in place of each unconfirmed amount, and the open questions."""
+    """Return the changed fields with the stored value in place of each unconfirmed amount, and the open questions.
+
+    `chosen` holds the user's answers to earlier questions.
+    """
     values_to_save = dict(changed)
     questions: list[Clash[str]] = []
     for name, text in changed.items():

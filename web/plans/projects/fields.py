@@ -29,10 +29,13 @@ from workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part
 from workflows.plans.content.project_reader.headings import BRIEF
 from workflows.plans.content.projects.coordinates import format_coordinates, read_point
 
+# The long text fields of a project's brief, such as its reason and objectives.
 TEXTS: Final = BRIEF
 PERIOD: Final = ("first_year", "last_year")
+# The kinds of plan objects that a project can support.
 LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
 PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
+# A project's identifiers in other systems, one field for each scheme.
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
 PLACE = "place"
 SET = "set"

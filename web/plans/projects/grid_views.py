@@ -1,6 +1,7 @@
-"""Saves the grid's cells, and previews and applies bulk changes.
+"""Saves the cells of the grid (the editable table of projects), and previews and applies bulk changes.
 
-The preview shows the totals by year, each project before and after the change, and warnings.
+The preview shows the totals by year, each project before and after the change, and warnings. A share is the part of the
+plan that an assigned office may edit, and is None for the planners.
 """
 
 from __future__ import annotations
@@ -131,14 +132,14 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
     years = preview.before.frame.years
     before = Counter[int]()
     after = Counter[int]()
-    outside = Counter[str]()
+    outside_plan_years = Counter[str]()
     if isinstance(change, ScaleAmounts | Shift):
         for uid in preview.selected:
             before.update(preview.before.money(uid))
             money = preview.after.money(uid)
             after.update(money)
-            outside[uid] = sum(satang for year, satang in money.items() if year not in years)
-    unread = unread_by_project(preview.before) if isinstance(change, ScaleAmounts) else Counter()
+            outside_plan_years[uid] = sum(satang for year, satang in money.items() if year not in years)
+    unparsed_counts = unread_by_project(preview.before) if isinstance(change, ScaleAmounts) else Counter()
     unchanged = set(preview.selected) - set(preview.changed)
     scaled_year = change.year if isinstance(change, ScaleAmounts) else None
     unfunded = sum(
@@ -152,8 +153,8 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
         "years": [(year_words(year), year not in years, before[year], after[year]) for year in sorted(before | after)],
         "totals": (before.total(), after.total()),
         "largest": max((before | after).values(), default=0),
-        "outside": outside,
-        "unread": sum(unread[uid] for uid in preview.selected),
+        "outside": outside_plan_years,
+        "unread": sum(unparsed_counts[uid] for uid in preview.selected),
         "percent": abs(change.percent) if isinstance(change, ScaleAmounts) else None,
         "rows": [
             (preview.before.items[uid], *(_format_affected_value(side, uid, change) for side in sides))

@@ -1,4 +1,7 @@
-"""Maps project fields to form inputs. A list field uses one input for each entry: `place/0`, `place/1`."""
+"""Maps project fields to form inputs, which are called slots.
+
+A list field uses one input for each entry: `place/0`, `place/1`. An activity's fields are named `<uid>:<field>`.
+"""
 
 from __future__ import annotations
 

@@ -31,6 +31,7 @@ class MapMarker:
 class MapDrawing:
     """A map for a template: outlines with a shade from 0 to 4 and a title, and dots."""
 
+    # x, y, width and height
     box: tuple[float, float, float, float]
     shapes: Sequence[tuple[str, int, str]]
     marks: Sequence[MapMarker]

@@ -1,4 +1,7 @@
-"""Notices for an office: changes that others made to its projects, and similar projects of other offices."""
+"""Notices for an office that writes a part of a plan.
+
+They report changes that others made to its projects, and similar projects of other offices.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +47,7 @@ def describe_change_by_others(change: ChangesByOthers, content: Content) -> str:
     ]
     if change.former_name not in ("", change.name):
         phrases.append(_("formerly “%(name)s”", name=change.former_name))
+    # An empty field name means that the whole indicator is new.
     if change.is_indicator and "" in change.fields:
         phrases.append(_("added to the plan"))
     if field_labels := _changed_field_labels(change, has_year_changes=bool(year_changes)):
@@ -91,6 +95,7 @@ def similar_projects_of_other_offices(
     similar: defaultdict[str, list[ProjectSummary]] = defaultdict(list)
     if office is None:
         return {}
+    # A finding with `other` reports two projects that look like duplicates.
     for pair in (located.finding for located in findings_at(space.whole) if located.finding.other):
         for uid, other_uid in ((pair.uid, str(pair.other)), (str(pair.other), pair.uid)):
             if uid in office.reads.projects and other_uid not in office.reads.projects:

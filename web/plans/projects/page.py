@@ -1,4 +1,7 @@
-"""Provides the choices, totals, map and conflict labels for the page of a project."""
+"""Provides the choices, totals, map and conflict labels for the page of a project.
+
+An activity's form fields are named `<uid>:<field>`, and its yearly amounts `<uid>:money.<year>`.
+"""
 
 from __future__ import annotations
 

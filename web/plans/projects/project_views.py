@@ -1,4 +1,9 @@
-"""Views that show and remove a project, with its brief, activities, money, places, offices and links."""
+"""Views that show and remove a project, with its texts, activities, money, places, offices and links.
+
+`space` is the plan's editable draft as the user may see it. `office` is set for an office that edits only its assigned
+projects. The form sends its original values back as `base`, so that concurrent edits can be merged. A clash is a field
+that two users changed.
+"""
 
 from __future__ import annotations
 
@@ -63,6 +68,7 @@ def show(cycle: str, unit: str, uid: str) -> str | Response:
         if office is not None and uid not in space.content.items:
             changes = find_changes_by_others(read.session, space.document, space.whole, office.reads)
             if any(change.uid == uid for change in changes):
+                # "due" is the warning style.
                 flash(_("This project is no longer among those of your office. The list says why."), "due")
                 return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
         if space.document.is_action_plan:
@@ -151,6 +157,7 @@ def render_project_page(
         project=project,
         focus=focus,
         clashing=clashing,
+        # the input names of each field
         slots=slots,
         values=values,
         base=json.dumps(base),
@@ -158,13 +165,16 @@ def render_project_page(
         texts=TEXTS,
         linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
+        # the choices for links and sets
         offered=options,
         office=office,
         needed=REQUIRED_BRIEF_FIELDS,
         codes=CODES,
         expenses=EXPENSES,
+        # the project's indicators
         measures=[part.body.called for part in content.within(project.uid) if isinstance(part.body, Indicator)],
         areas=names_within(plan_provinces),
+        # the office names to suggest
         register=office_names(read, space.document.unit),
         sums=sums_of(content, project),
         where=build_project_map(content, project),
@@ -176,8 +186,10 @@ def render_project_page(
         ],
         served=provinces_served(content, project.uid),
         offers=None if office else project_offers_context(read, space, project.uid),
+        # the source province of each activity, if the project merges several offers
         whose=offered_by(content, project.uid),
         entry_words=describe_form_entry,
+        # shown to an office as possible duplicates
         alike=similar_projects_of_other_offices(space, office).get(project.uid, ()),
     )
 

@@ -1,6 +1,10 @@
-"""Saves a project's page by merging it field by field with the current project, as the workspace saves its forms.
+"""Saves a project's page by merging it field by field with the current project.
 
-Only the changed fields are written to the project and its activities. A value that cannot be read is kept as typed.
+This is a three-way merge of `base` (what the page loaded), `yours` (what was submitted) and `theirs` (what is stored).
+A clash is a field that both sides changed, and `chosen` holds the user's answers to clashes.
+
+Only the changed fields are written to the project and its activities, whose fields are named `<uid>:<field>`. A value
+that cannot be parsed is kept as text in the object's `typed`.
 """
 
 from __future__ import annotations
@@ -61,7 +65,8 @@ from workflows.plans.content.storage.working_copy import WorkingCopy, writing_pa
 from workflows.plans.errors import PlanNotFound
 
 B = TypeVar("B", Project, Activity)
-_LoadSurroundings = Callable[[], Surroundings]  # Called only if a place or an office was entered.
+# Loads the unit's known places and offices. It is called only if one was entered.
+_LoadSurroundings = Callable[[], Surroundings]
 
 
 @blueprint.post("/projects/<uid>")
@@ -104,14 +109,14 @@ def _save_project(uow: UnitOfWork, plan_key: str, uid: str, submitted: Submitted
         project = cast("Item[Project]", item)
         slots = slots_in(submitted.base)
         content = copy.part(uid)
-        blank = next((name.partition(":")[0] for name in slots if ":" in name), "")
-        theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=blank)
+        first_activity_uid = next((name.partition(":")[0] for name in slots if ":" in name), "")
+        theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=first_activity_uid)
         base = inputs_to_fields(slots, submitted.base)
         yours = inputs_to_fields(slots, submitted.values)
         for name in _activity_name_fields(slots):  # Typing over a name that was copied from the project is no conflict.
             if not base[name] and yours[name] and theirs[name] == theirs.get("name"):
                 base[name] = theirs[name]
-        # A budget proposal's page asks its own question, which compares the amount with the envelope.
+        # A budget proposal's page asks its own question, which compares the amount with the unit's budget ceiling.
         merge_fields = _merge if copy.document.is_action_plan else _merge_plausible
         merged, questions = merge_fields(base, yours, theirs, submitted.chosen)
         merged = replace(merged, kept={**merged.kept, **_default_activity_name(merged.kept, theirs)})

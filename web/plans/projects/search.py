@@ -1,4 +1,7 @@
-"""Searches the projects of sealed plans by name, place, office and money, as a list or on a map."""
+"""Searches the projects of submitted plans by name, place, office and money, as a list or on a map.
+
+A submitted edition is read-only, or "sealed". The URL parameters `least` and `most` limit the budget.
+"""
 
 from __future__ import annotations
 
@@ -99,6 +102,7 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
     )
     area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""
     money = {name: read_amount(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
+    # `seat` is the user's own office, if they work at an agency.
     office = visibility.seat if query.get("whose") != "all" else ""
     criteria = ProjectFilter(
         text=query.get("q", ""), area=area, office=office, least=money.get("least"), max_amount=money.get("most")
@@ -113,6 +117,7 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
     form = {
         "asked": query,
         "total": search.total(),
+        # counts the amounts that could not be parsed
         "unread_of": search.unread,
         "plans": len(sources),
         "has_office": bool(visibility.seat),

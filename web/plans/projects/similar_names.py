@@ -1,4 +1,4 @@
-"""Suggests projects with similar names, from the same plan and from sealed plans, as the user types."""
+"""Suggests projects with similar names as the user types, from the same plan and from submitted plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Views that list a working copy's projects with their totals, add projects and manage project sets."""
+"""Views that list a draft plan's projects with their totals, add projects and manage project sets.
+
+The grid is the editable table of projects. A set groups projects, and can be assigned to an office, which then sees
+only its own projects (`space.content`) out of the whole plan (`space.whole`). A finding is a problem that the automatic
+checks have found.
+"""
 
 from __future__ import annotations
 
@@ -58,22 +63,23 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
         selected_set = request.args.get("set", "")
         projects = listing.found
         by_year, by_set = _totals_by_year_and_set(projects, space.content.frame.years)
-        unread = unread_by_project(space.whole)
-        unread_count = sum(unread[project.uid] for project in projects) if unread else 0
+        unparsed_by_project = unread_by_project(space.whole)
+        unparsed_count = sum(unparsed_by_project[project.uid] for project in projects) if unparsed_by_project else 0
         project_page = offset_page("page", len(projects))
         set_page = offset_page("sets", len(by_set))
-        shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
+        set_totals = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
         changes_by_others = (
             find_changes_by_others(read.session, space.document, space.whole, office.reads) if office else []
         )
         page_projects = project_page.slice(projects)
         grid = ProjectGrid(space.content, list(by_year), refused)
         ticked = set(request.form.getlist("uid"))
+        # After a save, the URL names the first and last of its changes.
         first = int_cursor("first")
         last = int_cursor("last")
         moved = sorted((grid.edited | ticked) - {project.uid for project in page_projects})
         page_projects += [listing.summaries[uid] for uid in moved if uid in listing.summaries]
-        marks = _finding_badges(
+        finding_badges = _finding_badges(
             space.content, [project.uid for project in page_projects if project.uid in space.content.items]
         )
         return render_template(
@@ -86,8 +92,8 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             lines=page_projects,
             is_narrowed=listing.is_filtered,
             of_sets=set_page,
-            unread=unread_count,
-            unread_by=unread,
+            unread=unparsed_count,
+            unread_by=unparsed_by_project,
             listing=listing,
             grid=grid,
             grid_url=grid_url,
@@ -95,7 +101,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             bulk_error=refused.bulk_error,
             bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,
             saved=SavedStep(first, last) if first and last else None,
-            marks=marks,
+            marks=finding_badges,
             office=office,
             alike=similar_projects_of_other_offices(space, office),
             in_cluster={} if office else offers_in_cluster_plan(read, space.document),
@@ -108,7 +114,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             if office or selected_set not in sets
             else _assignment_context(read, space, selected_set, assignment),
             by_year=[(year_words(year), by_year[year]) for year in grid.years],
-            by_set=set_page.slice(shares) if sets and not selected_set else (),
+            by_set=set_page.slice(set_totals) if sets and not selected_set else (),
         )
 
 

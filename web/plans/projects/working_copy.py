@@ -1,4 +1,8 @@
-"""Loads the working copy for the project pages: all of it, or only an office's own projects."""
+"""Loads the working copy (a plan's editable draft) for the project pages.
+
+The plan's own unit gets all of it. An office to which parts are assigned gets only its share as `content`, while
+`whole` is always the entire plan.
+"""
 
 from __future__ import annotations
 
@@ -88,8 +92,9 @@ def require_writable_plan_share(
 def projects_at_hand() -> list[tuple[str | None, str]]:
     """Return the titles and URLs of the working copies in which the user's office has assigned parts.
 
-    The last entry has no title and links to the search of sealed plans.
+    The last entry has no title and links to the search of submitted plans.
     """
+    # Only the staff of an agency have a `seat`, which is their office.
     if not sight().seat:
         return []
     assigned_plan_ids = select(ContentAssignment.document_id).where(

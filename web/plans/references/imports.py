@@ -1,4 +1,8 @@
-"""The pages on which an administrator imports a reference tree."""
+"""The pages on which an administrator imports a reference tree.
+
+A reference tree is a hierarchy of national or regional goals to which plans link their own. Its heading holds its code,
+title, area and first year. Shipped trees are those that come with the application.
+"""
 
 from __future__ import annotations
 
@@ -134,6 +138,7 @@ class TreeImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         current = current_version(uow.session, load_tree(stored.content).heading)
+        # "seen" is the ID of the version with which the preview compared the file.
         if request.form.get("seen", type=int) != (current.id if current else None):
             raise PreviewOutdated(target=True)
         apply_tree(uow, stored)

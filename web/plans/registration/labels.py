@@ -1,4 +1,8 @@
-"""Describes a registration and its errors, for pages and for the command line."""
+"""Describes a plan's registration and its errors, for pages and for the command line.
+
+A registration records a plan that was approved before the unit began to use the application, with spreadsheet lists of
+its projects and indicators.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Describes a registration for the plan page, the audit pages and the confirmation page."""
+"""Describes a registration for the plan page, the audit pages and the confirmation page.
+
+A registration records a plan that was approved before the unit began to use the application. A later registration can
+supersede it to correct a mistake.
+"""
 
 from __future__ import annotations
 

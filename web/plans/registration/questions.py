@@ -1,4 +1,7 @@
-"""The questions about a list in the registration form, and their answers."""
+"""The questions that the form for registering an approved plan asks about an uploaded spreadsheet.
+
+The file reader asks when it cannot decide how to read something, such as the area or the period.
+"""
 
 from __future__ import annotations
 

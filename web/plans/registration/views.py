@@ -1,4 +1,8 @@
-"""The page that registers the plan in force, and turns its form into a command."""
+"""The page that registers a plan that was approved before the unit began to use the application.
+
+Its form takes the approval letter, the plan book and spreadsheet lists of projects and indicators. It becomes a command
+that a second person must confirm.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The page on which administrators set the files that each step requires."""
+"""The page on which administrators set the files that a plan needs at each submission step.
+
+The URLs call these files "enclosures". A file's role is its kind, and a `Demand` is how strictly it is required. The
+form sends each choice as `ask:<step>:<role>`, and its original value with the prefix `was:`.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ PROCESSES: Final[dict[str, LazyString]] = {
 }
 blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
 
+# Register how these codes are displayed in the description of a change.
 value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
 value_kind("enclosures", lambda _read, code: FILE_ROLES[FileRole(code)])
 value_kind("enclosures_demand", lambda _read, code: REQUIREMENT_LABELS[Demand(code)])
@@ -79,6 +84,7 @@ def save() -> Response | tuple[str, int]:
     try:
         changed = submit_change(command)
     except RuleChanged:
+        # "late" is the error style.
         flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
         return _render_page(unsaved, reason=reason), 409
     if changed:

@@ -1,4 +1,4 @@
-"""States who may use the routes of seal certificates."""
+"""The access table of the routes that manage the certificates of digital office seals."""
 
 from __future__ import annotations
 

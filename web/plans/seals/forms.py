@@ -1,4 +1,4 @@
-"""The forms that register and withdraw a certificate."""
+"""The forms that register and withdraw a certificate with which an office digitally signs PDFs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Builds the office seal from the settings."""
+"""Builds the office seal, which is the installation's digital signature on PDFs, from the settings."""
 
 from __future__ import annotations
 

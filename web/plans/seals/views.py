@@ -1,4 +1,8 @@
-"""The page on which administrators download our certificate, and register and withdraw those of other offices."""
+"""The page on which administrators manage the certificates of office seals.
+
+An office seal is an installation's digital signature on a PDF. Administrators download this installation's certificate,
+and register and withdraw those of other offices.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +28,7 @@ blueprint.add_app_template_filter(format_fingerprint, "grouped_fingerprint")
 
 _REGISTER = _l("Register a certificate")
 _WITHDRAW = _l("Withdraw a certificate")
+# Register how these commands are shown to the administrator who must approve them.
 presents(
     RegisterCertificate,
     action=_REGISTER,

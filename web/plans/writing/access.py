@@ -1,4 +1,7 @@
-"""The access table entries for the writing workspace, which say who gets which response."""
+"""The access table entries for the writing workspace, which say who gets which response.
+
+`YES` means success, `CHECKED` that access is allowed but the input is invalid (422), `CONFLICT` 409 and `UNKNOWN` 404.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Views that start a plan's content, and that add, move, remove, review and assign its parts."""
+"""Views that start a plan's content, and that add, move, remove, review and assign its parts.
+
+A part, or object, is a chapter, an indicator or the like. The form field `page` holds the UID of the part to return to.
+"""
 
 from __future__ import annotations
 
@@ -52,6 +55,7 @@ def add(cycle: str, unit: str) -> Response:
     )
     parent = form.get("parent") or None
     name = form_fields.normalize_input("name", form.get("name", ""))
+    # The form's random `ticket` makes the UID the same for a repeated submission.
     uid = uid_of(key, form.get("ticket"), kind, parent, name)
 
     def add_once(uow: UnitOfWork) -> None:

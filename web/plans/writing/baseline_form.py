@@ -1,4 +1,4 @@
-"""The form that takes an indicator's baseline from the data catalogue."""
+"""The form that takes an indicator's baseline (its starting value) from the catalogue of statistics."""
 
 from __future__ import annotations
 
@@ -19,7 +19,9 @@ class BaselineForm(EditForm[Baseline | None]):
 
     value = Text(_l("Baseline"), limit=200, required=False, stored=False)
     unlink = Button()
+    # the UID of the object below which a new indicator is added
     parent = Parameter(str)
+    # a random value, so that a form that is sent twice adds one indicator
     ticket = Parameter(str)
     seen = Parameter(str)  # the version that an older client sends
 

@@ -1,4 +1,8 @@
-"""The page on which a writer picks an indicator's baseline from the data catalogue."""
+"""The page on which a writer picks an indicator's baseline (its starting value) from the data catalogue.
+
+The writer chooses a measure (something that is counted), then one of its series (an area and category), and then a
+period.
+"""
 
 from __future__ import annotations
 
@@ -91,17 +95,18 @@ def _render_baseline_picker(
     cycle: str, unit: str, uid: str, parent: str | None, rejected_form: BaselineForm | None = None
 ) -> ResponseReturnValue:
     with reading() as read:
-        desk = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
-        item = desk.content.items.get(uid or parent or "")
+        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
+        item = workspace_view.content.items.get(uid or parent or "")
         body = item.body if uid and item else Indicator()
         if ((uid or parent) and item is None) or not isinstance(body, Indicator):
+            # "due" is the warning style.
             flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
-        options = _baseline_options(read.session, desk.space.document.unit, body)
-        form = rejected_form or BaselineForm(desk.space.document.plan_key, body.baseline)
+        options = _baseline_options(read.session, workspace_view.space.document.unit, body)
+        form = rejected_form or BaselineForm(workspace_view.space.document.plan_key, body.baseline)
         return form.render(
             "writing/baseline.html",
-            desk=desk,
+            desk=workspace_view,
             item=item,
             body=body,
             target={"uid": uid} if uid else {"parent": parent},

@@ -1,4 +1,8 @@
-"""Views that list, add and resolve comments on a working copy or on one of its objects."""
+"""Views that list, add and resolve ("settle") comments on a plan's draft or on one of its objects.
+
+A comment's owner is the writer who must deal with it, and its anchor is the table, figure or cell that it refers to.
+`share` is the part of the plan that an assigned office may read, and is None for the plan's own unit.
+"""
 
 from __future__ import annotations
 

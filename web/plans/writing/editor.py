@@ -39,7 +39,10 @@ def editor_facts(content: Content, uid: str) -> EditorFacts:
 
 @blueprint.app_template_global()
 def submitted_plan_url(task: Task, *, seals: bool) -> str:
-    """Return the URL of the plan whose content a task submits, or "". The browser stores unsaved text by URL."""
+    """Return the URL of the plan whose content a task submits, or "".
+
+    The browser stores unsaved text by URL. `seals` is true if the task submits an edition, which makes it read-only.
+    """
     key: str | None = None
     if task.process_id == PART_OF_A_PLAN:
         key = text(task.variables, "plan")

@@ -1,4 +1,4 @@
-"""Views in which a cluster's planners copy projects from its provinces' sealed editions."""
+"""Views in which a cluster's planners copy projects from its provinces' submitted editions."""
 
 from __future__ import annotations
 
@@ -51,6 +51,7 @@ def members(cycle: str, unit: str) -> str:
             sought=query,
             plans=len(province_sources),
             homes=cluster_project_uids(space.content, offers_to(read.session, space.document)),
+            # counts the amounts that could not be parsed
             unread_of=search.unread,
         )
 

@@ -1,4 +1,8 @@
-"""Assigns parts of a plan to offices, and shows the assignments on task pages."""
+"""Assigns parts of a plan to offices to write, and shows the assignments on task pages.
+
+Each assignment has a process instance (`run`), and a `task` until the office has submitted its part. A finding is a
+problem that the automatic checks have found.
+"""
 
 from __future__ import annotations
 
@@ -38,12 +42,14 @@ _DUE_DATE_RANGE: Final = {"earliest": TODAY, "latest": years_away(2)}
 class AssignmentForm(EditForm[Mapping[str, object]]):
     """Asks which office writes a part, and by when. It opens empty and replaces any existing assignment."""
 
+    # the same prefix for input names as in task forms
     name_prefix = "v:"
     merges = False  # Saving starts a new task.
 
     position = Choice[str](_l("Office that writes it"))
     due = Day(_l("To be written by"), within=_DUE_DATE_RANGE)
     note = LongText(_l("Instructions for the office"), limit=2000, required=False)
+    # the assigned position that the user agrees to replace
     instead_of = Parameter(str)
 
     def __init__(self, read: Reading, document: Document, uid: str, assignment: AssignedPart | None) -> None:
@@ -120,6 +126,7 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
             "satang": satang,
             "others": build_finding_views(read, part.whole, part.others),
         }
+        # The number of amounts that could not be parsed.
         context["unread"] = sum(unread_amounts(part.whole, project_uid) for project_uid in part.share.projects)
         context |= {"comments": part.comments, "comments_block": part.comments_block}
         context["comments_address"] = url_for("writing.comments", **plan_url_arguments(plan))

@@ -1,4 +1,9 @@
-"""Views that list a user's own changes to a working copy and undo them."""
+"""Views that list a user's own changes to a plan's draft and undo them.
+
+A step is one change, identified by its `first` and `last` entries in the change log. An obstacle is a later change that
+conflicts with the undo. `share` is the part of the plan that an assigned office may read, and is None for the plan's
+own unit.
+"""
 
 from __future__ import annotations
 
@@ -100,6 +105,7 @@ def undo(cycle: str, unit: str) -> Response:
     if result and "grid" in request.form:  # the query string of the project grid
         return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
     if isinstance(result, undoing.PartlyUndone):
+        # "due" is the warning style.
         flash(_partial_undo_message(result), "due")
     elif result and "grid" in request.form:
         flash(_("The change is undone."), "done")
@@ -133,6 +139,7 @@ def _render_undo_question(read: Reading, cycle: str, unit: str, question: undoin
     visible_content = share.to_choose_from(space.whole) if share else space.whole
     names = directory().names_of(read.session, {person for obstacle in question.obstacles for person in obstacle.by})
     rows = [(obstacle, *_current_and_undone_text(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
+    # The user either keeps the later changes or overwrites them.
     answers = {"sparing": question.answer(undoing.KEEP_LATER), "over": question.answer(undoing.OVERWRITE_LATER)}
     return render_template(
         "writing/undo.html", space=space, question=question, lines=rows, names=names, ways=answers, **form

@@ -1,4 +1,8 @@
-"""Provides the data that all workspace pages share: the outline, the assignments and the findings."""
+"""Provides the data that all pages for writing a plan share: the outline, assignments and findings.
+
+An object is a part of the plan, such as a chapter or an indicator, and can be assigned to an office to write. A finding
+is a problem that the automatic checks have found, and a remark comes from a reviewing body.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +40,7 @@ class WorkspaceView:
         self.content = space.content
         self.now = read.now
         self.title = translated(subjects(read.session, [space.key])[space.key].title)
+        # The user sees only the parts assigned to their office.
         self.is_office = space.content is not space.whole
         self.is_closed = space.document.state in FINAL_STATES
         self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)

@@ -1,4 +1,7 @@
-"""Shows who else is editing a working copy and its open comments, and records where the user is editing."""
+"""Shows who else is editing a plan's draft and its open comments, and records where the user is editing.
+
+A writer's position is an object's `uid` and a `spot` within it.
+"""
 
 from __future__ import annotations
 

@@ -31,4 +31,5 @@ def remove_if_unchanged(uow: UnitOfWork, plan_key: str, uid: str) -> None:
 
 def flash_removal_conflict() -> None:
     """Show a message that explains why nothing was removed."""
+    # "due" is the warning style.
     flash(_("Nothing was removed: somebody has just written in this part. Read it as it is now, then decide."), "due")

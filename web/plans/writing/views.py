@@ -1,4 +1,7 @@
-"""The pages of the workspace, which show and save the form of each object in a plan.
+"""The pages for writing a plan, which show and save the form of each object, such as a chapter.
+
+A form sends its original values back as `base`, so that concurrent edits can be merged. A clash is a field that two
+users changed. Templates get the `WorkspaceView` as `desk`.
 
 A form has either all fields of its object, or only those that appear on the page of its parent. An indicator also gets
 a chart of its actual values and targets.
@@ -75,6 +78,7 @@ class PartForm:
     item: Item[Body]
     prefix: str  # The prefix of the fields' HTML IDs. It is empty for the page's main object.
     values: Mapping[str, str]
+    # The original values as JSON.
     base: str
     ticks: Sequence[LinkCheckbox]
     clashes: Sequence[Clash[Any]]
@@ -183,25 +187,27 @@ def _for_templates() -> dict[str, Any]:
 def index(cycle: str, unit: str) -> str | Response:
     """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
     with reading() as read:
-        desk = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
-        if desk.space.document.is_action_plan:
-            return redirect(url_for("proposals.index", document_id=desk.space.document.id), code=303)
+        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
+        if workspace_view.space.document.is_action_plan:
+            return redirect(url_for("proposals.index", document_id=workspace_view.space.document.id), code=303)
         kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
-        items = desk.content.parts(None, Body) if desk.is_office else desk.parts(None, kind)
-        if kind is Kind.INDICATOR and not desk.is_office:
-            items = all_indicators(desk.content)
+        items = (
+            workspace_view.content.parts(None, Body) if workspace_view.is_office else workspace_view.parts(None, kind)
+        )
+        if kind is Kind.INDICATOR and not workspace_view.is_office:
+            items = all_indicators(workspace_view.content)
         page = offset_page("page", len(items))
         page_items = page.slice(items)
-        is_empty = desk.space.may_write and not desk.content.items
+        is_empty = workspace_view.space.may_write and not workspace_view.content.items
         return render_template(
             "writing/index.html",
-            desk=desk,
+            desk=workspace_view,
             kind=kind,
             items=page_items,
             paged=page,
-            findings=desk.findings(None),
-            is_new_period=is_empty and follows_earlier_period(read.session, desk.space.document),
-            has_last_year=is_empty and can_carry_over(read.session, desk.space.document),
+            findings=workspace_view.findings(None),
+            is_new_period=is_empty and follows_earlier_period(read.session, workspace_view.space.document),
+            has_last_year=is_empty and can_carry_over(read.session, workspace_view.space.document),
         )
 
 
@@ -274,41 +280,44 @@ def part_page(
     with reading() as read:
         space = load_workspace(read, cycle, unit, or_parts=True)
         basis = basis_of(space.whole)
-        desk = WorkspaceView(read, replace(space, may_write=False) if basis and basis.source_plan else space)
-        content = desk.content
-        item = desk.content.items.get(uid)
-        if item is None or item.body is basis or not desk.is_written_here(item):
+        workspace_view = WorkspaceView(read, replace(space, may_write=False) if basis and basis.source_plan else space)
+        content = workspace_view.content
+        item = workspace_view.content.items.get(uid)
+        if item is None or item.body is basis or not workspace_view.is_written_here(item):
             if item is None:
+                # "due" is the warning style.
                 flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(content_address(content, uid), code=303)
-        if assignment is None and desk.space.may_write:
-            assignment = AssignmentForm(read, desk.space.document, uid, desk.given.get(uid))
-        page_objects = desk.on_page_of(item)
+        if assignment is None and workspace_view.space.may_write:
+            assignment = AssignmentForm(read, workspace_view.space.document, uid, workspace_view.given.get(uid))
+        page_objects = workspace_view.on_page_of(item)
         page = render_template(
             "writing/part.html",
-            desk=desk,
+            desk=workspace_view,
             item=item,
-            form=whole_form(content, desk.space.whole, item, conflict),
-            rival=last_other_editor(read, desk.space.key, uid) if conflict else "",
+            form=whole_form(content, workspace_view.space.whole, item, conflict),
+            # the other editor's name
+            rival=last_other_editor(read, workspace_view.space.key, uid) if conflict else "",
             short={child.uid: short_form(content, child) for child in page_objects[1:]},
-            findings=desk.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
+            findings=workspace_view.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
-            said=submission_comment(read, desk.given.get(uid)),
+            said=submission_comment(read, workspace_view.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
-            offered=_field_suggestions(read, desk, item),
-            held=offers_in_projects(read.session, desk.space.document, content.within(uid))
-            if desk.space.may_write
+            offered=_field_suggestions(read, workspace_view, item),
+            held=offers_in_projects(read.session, workspace_view.space.document, content.within(uid))
+            if workspace_view.space.may_write
             else (),
+            # the national and regional goals
             nodes=trees_of(read.session, content).nodes if item.body.alignments else {},
-            loose=desk.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
+            loose=workspace_view.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
         )
     return make_response(page, status)
 
 
-def _field_suggestions(read: Reading, desk: WorkspaceView, item: Item[Body]) -> dict[str, list[str]]:
+def _field_suggestions(read: Reading, workspace_view: WorkspaceView, item: Item[Body]) -> dict[str, list[str]]:
     """Return the suggested names for each field that takes a place or an office."""
-    unit = desk.space.document.unit
-    if not isinstance(item.body, Need | Indicator) or not desk.may_change(item):
+    unit = workspace_view.space.document.unit
+    if not isinstance(item.body, Need | Indicator) or not workspace_view.may_change(item):
         return {}
     offices = office_names(read, unit)
     return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}

@@ -1,4 +1,9 @@
-"""Selects the projects to search for duplicates, reads the results and compares pairs of projects."""
+"""Selects the projects to search for duplicates, reads the results and compares pairs of projects.
+
+Provinces offer projects for the joint plan of their cluster, and a background job looks for similar ones. A sealed
+project belongs to a submitted, read-only edition. An offer is `VOID` if it was withdrawn or replaced, and `TAKEN` if
+the cluster has copied it into its plan.
+"""
 
 from __future__ import annotations
 
@@ -159,22 +164,22 @@ class Duplicates:
         """Read the progress and results of the search that compares `projects` with `candidates`."""
         sited_projects = [LocatedProject.of(unit, project) for project in projects]
         sited_candidates = [LocatedProject.of(unit, candidate.line) for candidate in candidates]
-        question = DuplicateQuery.of(workspace.document.id, sited_projects, sited_candidates)
+        search_query = DuplicateQuery.of(workspace.document.id, sited_projects, sited_candidates)
         candidate_uids = {candidate.uid for candidate in candidates}
         if len(projects) == 1:
             candidate_uids.discard(projects[0].uid)
         if not projects or not candidate_uids:
-            return cls(SearchProgress.READY, question, {}, {})  # There is no pair to compare.
-        progress = progress_of(read.session, question.document_id, question.sha256)
+            return cls(SearchProgress.READY, search_query, {}, {})  # There is no pair to compare.
+        progress = progress_of(read.session, search_query.document_id, search_query.sha256)
         return cls(
             progress,
-            question,
+            search_query,
             {candidate.uid: candidate for candidate in candidates},
-            get_duplicates(read.session, question),
+            get_duplicates(read.session, search_query),
         )
 
     def of(self, uid: str, *, but: str = "") -> list[tuple[DuplicateCandidate, Proximity]]:
-        """Return the likely duplicates of one project, the most similar first, except the UID `but`."""
+        """Return the likely duplicates of one project, the most similar first."""
         matches = self.matches_by_project.get(uid, ())
         return [
             (self.others[candidate_uid], similarity)

@@ -1,4 +1,9 @@
-"""Builds the template variables for a province's offers, a cluster's offers and a single offer."""
+"""Builds the template variables for a province's offers, a cluster's offers and a single offer.
+
+An offer is a frozen copy of a project that a province proposes for its cluster's plan. The cluster accepts it as a copy
+(`TAKEN`), merges it into one of its projects or declines it. `offer.row` is the stored record, whose `into` is the UID
+of the cluster's project. An offer after the cut-off date is an addendum.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +70,7 @@ OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.WITHDRAWN: _l("withdrawn by the province"),
     OfferState.REPLACED: _l("replaced by a later offer"),
 }
+# The CSS class of each state's badge, and its icon.
 OFFER_STATE_STYLES: Final = {
     **dict.fromkeys(OfferState, ("", "x-lg")),
     **dict.fromkeys(IN_THE_PLAN, ("chip-done", "check-circle")),
@@ -93,6 +99,7 @@ def offers_title(level: str) -> str:
 
 def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     """Return a province's offers, and a page of the projects whose current version the cluster lacks."""
+    # If the cluster uses another installation, the province's own plan holds the offers.
     cluster = find_offer_holder(read.session, workspace.document, read.now)
     content = workspace.content
     unit = workspace.document.unit
@@ -133,10 +140,12 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "is_late": takes_only_addenda(cluster),
         "is_signed": is_signed(cluster),
         "offers": offer_page.slice(list(current_offers.values())),
+        # the pagination of the offers
         "of_offers": offer_page,
         "has_taken": bool(offers_in_cluster_plan(read, workspace.document).keys() & content.items.keys()),
         "changed": changed,
         "lines": projects,
+        # the pagination of the projects
         "part": project_page,
         "is_narrowed": bool(words or selected_uid),
         **_merged_offers_context(read, cluster, all_offers),
@@ -171,6 +180,7 @@ def received_offers_context(read: Reading, workspace: Workspace) -> dict[str, An
         },
         **_merged_offers_context(read, workspace.document, all_offers),
         "resized": _changed_budgets(read, workspace, workspace.document, page_offers),
+        # The provinces that have sent no input yet.
         "silent": {
             member.province for member in inputs_to(read.session, workspace.document) if member.received_at is None
         },
@@ -183,22 +193,23 @@ def single_offer_context(read: Reading, workspace: Workspace, offer_id: int) -> 
     cluster = workspace.document if is_cluster else get_offer_holder(read.session, workspace.document, read.now)
     conditions = () if is_cluster else (Offer.province == workspace.document.unit,)
     offered, all_offers = get_offer_with_history(read.session, cluster, offer_id, *conditions)
-    sealed = offered_content(read.session, offered.row)
+    offer_content = offered_content(read.session, offered.row)
     current_offer = filter_current_offers(all_offers)[offered.key]
     context = {
         "offered": offered,
+        # the current offer of this project, which may be a later one
         "counts": current_offer,
         "others": [offer for offer in reversed(all_offers) if offer is not offered],
-        "project": describe_object(sealed, sealed.items[offered.row.uid]),
+        "project": describe_object(offer_content, offer_content.items[offered.row.uid]),
         "is_cluster": is_cluster,
         **_merged_offers_context(read, cluster, all_offers),
         "may_come_again": offered.is_deferred and not is_signed(cluster),
         "resized": _changed_budgets(read, workspace, cluster, [offered]),
-        "budget": _budget(sealed, offered.row.uid),
+        "budget": _budget(offer_content, offered.row.uid),
     }
     if not is_cluster:
         return context | {"has_changed": has_changed(workspace.content, offered)}
-    return context | _answer_form_context(read, workspace, offered, sealed)
+    return context | _answer_form_context(read, workspace, offered, offer_content)
 
 
 def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
@@ -229,12 +240,15 @@ def has_changed(content: Content, offered: Offered) -> bool:
     return offered.state not in VOID and row.uid in content.items and hash_of(content, row.uid) != row.sha256
 
 
-def _answer_form_context(read: Reading, workspace: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
+def _answer_form_context(
+    read: Reading, workspace: Workspace, offered: Offered, offer_content: Content
+) -> dict[str, Any]:
     """Return the template variables that a cluster needs to answer an offer."""
     all_offers = offers_to(read.session, workspace.document)
     content = workspace.content
     row = offered.row
     offers = list(filter_current_offers(all_offers).values())
+    # The cluster's project that contains an offer of this project, if any.
     host_uid = cluster_project_uids(content, all_offers).get(offered.key)
     is_searched = offered.state not in VOID and any(offer.row is row for offer in offers)
     duplicates = (
@@ -248,6 +262,7 @@ def _answer_form_context(read: Reading, workspace: Workspace, offered: Offered, 
     tasks = _open_tasks(read, workspace, "settle_addendum") if offered.state is OfferState.LATE else ()
     copied_project = copies_in(content).get(offered.key)
     summaries = content.of_projects(summary_of)
+    # Whether accepting this offer would replace what an earlier one put into the plan.
     replaces = (
         host_uid
         and offered.state not in IN_THE_PLAN
@@ -264,7 +279,7 @@ def _answer_form_context(read: Reading, workspace: Workspace, offered: Offered, 
         "replaces": bool(replaces or uids_with_leftovers),
         "stays_unasked": row.into in uids_with_leftovers,
         "alike": [
-            (candidate, similarity, compare_offer_with_candidate(read, workspace, (sealed, row), candidate))
+            (candidate, similarity, compare_offer_with_candidate(read, workspace, (offer_content, row), candidate))
             for candidate, similarity in likely_duplicates
         ],
         "home": host_uid,
@@ -283,6 +298,7 @@ def _answer_form_context(read: Reading, workspace: Workspace, offered: Offered, 
 
 
 def _budget(content: Content, uid: str) -> dict[str, int]:
+    """Return a project's budget, and the number of its amounts that could not be parsed."""
     return {"satang": project_budget(content, uid), "unread": unread_in_budget(content, uid)}
 
 

@@ -1,4 +1,9 @@
-"""Shows offers on task pages: those in a province's input, and those that a cluster has yet to answer."""
+"""Shows offers on task pages: those in a province's input, and those that a cluster has yet to answer.
+
+An offer is a project that a province proposes for its cluster's plan. A province's input is its formal contribution,
+which lists projects as lines of text. An addendum is input after the cut-off date. A sealed edition is submitted and
+read-only.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Views in which a province sends and withdraws offers, and its cluster answers them."""
+"""Views in which a province offers projects for its cluster's plan, and the cluster answers.
+
+An offer is a sealed (frozen) copy of the project. If the two units use different installations, they exchange offers
+and answers in a "sealed file", which is a digitally signed PDF.
+"""
 
 from __future__ import annotations
 
@@ -63,6 +67,7 @@ def duplicates_progress(cycle: str, unit: str) -> Response:
     """Answer a page's poll, with an event once the search for duplicates has finished."""
     with reading() as read:
         document = load_workspace(read, cycle, unit).document
+        # The parameter "of" is the hash of the search that the page waits for.
         progress = progress_of(read.session, document.id, request.args.get("of", ""))
     return Response(
         status=204, headers={} if progress is SearchProgress.WAITING else {"HX-Trigger": "duplicates-sought"}
@@ -98,6 +103,7 @@ def send_offers(cycle: str, unit: str) -> Response:
     uids = form.getlist("uid")
     note = form.get("note", "")
     provinces = form.getlist("province")
+    # Only an offer after the cut-off date has an `input_id`.
     late_flags = transact(
         lambda uow: [
             bool(sent_offer.input_id) for sent_offer in offer_projects(uow, key, uids, note=note, provinces=provinces)
@@ -112,6 +118,7 @@ def send_offers(cycle: str, unit: str) -> Response:
     elif count := len(late_flags):
         flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
     else:
+        # "due" is the warning style.
         flash(_("The cluster already has the current versions of these projects."), "due")
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
@@ -174,6 +181,7 @@ def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
 
 
 def _external_partners(plan_key: str) -> list[str]:
+    """Return the units in other installations with which this plan exchanges offers."""
     with reading() as read:
         return partners_of(read.session, get_document(read.session, plan_key), read.now)
 

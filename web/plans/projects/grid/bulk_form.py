@@ -1,4 +1,8 @@
-"""The form that chooses a bulk change."""
+"""The form that chooses a change to apply to several projects of the grid at once.
+
+It can scale their amounts, shift them by a year, or move them to another issue, set or office. `is_office` is true for
+an office that edits only its assigned part of the plan.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ class BulkForm:
         )
         self.options: dict[str, dict[str, str]] = {
             "year": {"": _("Every year"), **{str(year): year_words(year) for year in content.frame.years}},
+            # The rounding step for scaled amounts, in satang.
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
             "to_issue": issues,
             "to_set": {**sets, NONE: _("Not in a set")} if sets else {},

@@ -1,4 +1,7 @@
-"""The cells of the grid as form fields. The field `cell:UID:COLUMN` has its original text in `base:UID:COLUMN`."""
+"""Converts between form fields and the cells of the grid, which is the editable table of projects.
+
+The field `cell:UID:COLUMN` has its original text in `base:UID:COLUMN`, so that concurrent edits are detected.
+"""
 
 from __future__ import annotations
 

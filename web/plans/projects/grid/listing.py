@@ -1,4 +1,7 @@
-"""Filters and sorts the projects of the grid as the query string asks."""
+"""Filters and sorts the projects of the grid (the editable table) as the query string asks.
+
+An issue is a development theme of the plan. An assigned office sees only its own projects.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +23,7 @@ from workflows.plans.content.projects.lead_offices import leads_in, office_key, 
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
+# The filter value for projects without a set, an issue or an office.
 NONE: Final = "none"
 FILTERS: Final = ("q", "set", "issue", "office")
 _VIEW: Final = (*FILTERS, "sort", "activities", "page")

@@ -17,15 +17,18 @@ from workflows.plans.models import Document
 
 
 class PlanImporter(Importer):
-    """An import by a writer of the plan, or by an office that writes a part of it."""
+    """An import by a writer of the plan, or by an office that writes a part of it (its `share`)."""
 
     def __init__(self, read: Reading, cycle: str, unit: str) -> None:
         document, self.share = require_writable_plan_share(read, cycle, unit)
         self.scope = str(document.id)
+        # an office sees only its own imports
         self.only_own = self.share is not None
         self.province = document.unit
         self.plan_key = document.plan_key
+        # the plan's URL parameters
         self.place = plan_url_arguments(document.plan_key)
+        # the plan's basic facts, such as its unit and years
         self.frame = frame_of(read.session, document)
         self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own}
 

@@ -1,4 +1,9 @@
-"""Prepares the preview of a list import: the effect of each row, and the warnings for each cell."""
+"""Prepares the preview of a spreadsheet import of projects or indicators into a plan.
+
+The proposal says what each row (`line`, located by `at`) and each cell would do. A cell's `doubt` is a warning from
+comparing it with the plan, and a finding is a problem from reading the file. The state `LEFT` means rejected, and
+`DOUBTFUL` means imported with a warning.
+"""
 
 from __future__ import annotations
 
@@ -272,7 +277,7 @@ class ListReview:
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the UIDs of the objects that the list refers to, or None if it has only indicators.
 
-        `or_asked_about` adds the possible matches of unanswered `questions`.
+        `include_possible_matches` adds the candidates of the unanswered `questions`.
         """
         has_projects = any(line.kind is not ListKind.INDICATORS for line in self.proposal.lines)
         possible_uids = (
@@ -383,8 +388,8 @@ class ListReview:
         old = cell_text(cell.field, cell.old)
         new = cell_text(cell.field, cell.new)
         # A conflict elsewhere in the row holds this cell back too.
+        # A conflict elsewhere in the row holds this cell back too.
         if line.state is ImportOutcomeState.CONFLICT and cell.doubt is None and cell.new and old != new:
-            # A conflict elsewhere in the row holds this cell back too.
             return PreviewCell(
                 cell_title(cell.field, line.kind), ImportOutcomeState.LEFT, old if cell.old else "", new, doubts
             )

@@ -1,4 +1,8 @@
-"""Reads and applies the stored imports of a plan. The pages and `saanphaen content import` share this module."""
+"""Reads and applies a plan's stored imports of spreadsheets ("lists") and Word documents ("texts").
+
+The pages and `saanphaen content import` share this module. A row in the state `LEFT` is rejected, and a `DOUBTFUL` row
+has a warning.
+"""
 
 from __future__ import annotations
 
@@ -89,7 +93,10 @@ def apply_list(
     overriding: Collection[RowLocation] = (),
     only_sure: bool = False,
 ) -> ListImportProposal:
-    """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
+    """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list.
+
+    The rows in `overriding` may overwrite edits that were made in the plan.
+    """
     doubtful_rows = {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if review and only_sure else set()
     with recording_content(uow, stored, plan_key):
         applied = ListReview(
@@ -106,7 +113,9 @@ def apply_list(
         "row_notices": review.row_notices(),
         "without_set": applied.without_set(),
         "in_part": applied.in_part(),
+        # Names whose suggested match the user did not confirm.
         "as_typed": sum(guess.key not in listed.confirmed for guess, _lines in applied.proposal.guesses()),
+        # the UIDs of the objects that the list refers to
         "meant": applied.meant() or review.meant(),
     }
     rejected = dump_list(replace(listed, lines=[line for line, _reason in rejected_rows]))

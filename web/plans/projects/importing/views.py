@@ -2,6 +2,10 @@
 
 The list is either uploaded or one that an office has attached to its data. The preview keeps its ticks and answers
 across its pages and across corrections.
+
+The preview asks whether a row is an existing object of the same name (a namesake), and whether a guessed match for a
+name is right. `share` is the part of the plan that an assigned office may edit, and `sent_id` in a URL is the stored
+import's ID.
 """
 
 from __future__ import annotations
@@ -119,6 +123,7 @@ class ListImporter(PlanImporter, TableImporter):
             "part": page,
             "lines": page.slice(lines),
             "states": STATES,
+            # where the office's new projects go
             "home": proposal.after.linked(share.home) if share and share.home else None,
             "place_words": describe_row_location,
             "ticks": saved_ticks(stored, review),
@@ -134,6 +139,8 @@ class ListImporter(PlanImporter, TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         listed = load_list(stored.content)
+        # "answer" saves the answers, "others" answers that the remaining namesakes are different objects, and "sure"
+        # imports only the rows without warnings.
         action = request.form.get("act")
         review = self._review(uow, listed)
         if review.stamp() != request.form.get("seen"):
@@ -168,13 +175,13 @@ class ListImporter(PlanImporter, TableImporter):
         space, office = project_space(read, **self.place)
         share = self.share
         content = share.to_choose_from(space.whole) if share and not office else space.content
-        typed = [] if share else typed_names(content)
+        unmatched_names = [] if share else typed_names(content)
         context = {
             "outcome": outcome,
             "states": STATES,
             "place_words": describe_row_location,
-            "without_issue": count_without_issue(typed),
-            "names": sum(typed_name.field != Kind.INDICATOR for typed_name in typed),
+            "without_issue": count_without_issue(unmatched_names),
+            "names": sum(typed_name.field != Kind.INDICATOR for typed_name in unmatched_names),
             "causes": 0 if share else len(kinds_among(unresolved_findings(content))),
             **totals_after_import(content, outcome.get("meant"), outcome["done"].get(ImportOutcomeState.NEW, 0)),
         }

@@ -1,4 +1,9 @@
-"""The import of a plan's text from a Word document."""
+"""The import of a plan's text from a Word document.
+
+The user chooses a chapter for the whole text (`into`) or for each of its chapters (`target`), which are identified by
+their position (`at`). The fields `seen`, `seen_into` and `seen_target` say what the preview showed, so that nothing is
+imported unseen. `sent_id` in a URL is the stored import's ID.
+"""
 
 from __future__ import annotations
 

@@ -124,6 +124,7 @@ def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
     mentions = chapter.mentions() if chapter.text.added else {}
     added = "\n".join(map(text_of, chapter.text.added))
     return {
+        # the chapter's position in the document
         "at": chapter.at,
         "heading": chapter.heading,
         "state": chapter.state,
@@ -134,6 +135,7 @@ def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
         "old_name": chapter.old_name,
         "added": list(map(_summarise_block, chapter.text.added)),
         "replaced": list(map(_summarise_block, chapter.text.replaced)),
+        # Paragraphs that were typed in the plan, which the import keeps.
         "spared": [_summarise_block(block) for block in chapter.text.typed if block.id not in replaced],
         "tables": sum(bool(passage.cells) for passage in chapter.passages),
         "images": len(images(chapter.text.added)),
@@ -142,5 +144,6 @@ def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
         ],
         "renumbered": any(label in chapter.captions for label in mentions.values()),
         "is_too_long": chapter.is_too_long,
+        # the chapter is not assigned to the user's office
         "is_of_others": chapter.item is None,
     }

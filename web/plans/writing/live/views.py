@@ -1,5 +1,8 @@
 """The routes and template helpers with which a writer picks and previews live blocks.
 
+A live block is a chart, map or table in a chapter that follows its data until the edition is submitted. `Live` is its
+query, on either the plan's projects or a measure (a statistic) in the data catalogue. Released data has been published.
+
 A choice in the picker that does not fit the selected data falls back to the first one that does. Writers who may read
 the catalogue see its current data, which is marked if it is not released.
 """
@@ -56,6 +59,7 @@ class LiveBlockPreview:
     """A filled block, with the reason why an edition would show something else."""
 
     block: Block | None  # None if the person may not see it
+    # the problem that the plan's checks would report, if any
     gap: Gap | None = None
     cited: CitedMeasure | None = None
 
@@ -223,6 +227,7 @@ def draft_chapters(cycle: str, unit: str) -> Response:
     else:
         chapters, has_more = transact(lambda uow: drafting.draft_data_chapter(uow, key))
         if has_more:
+            # "due" is the warning style.
             flash(_("The catalogue has more measures. Repeat the action to add them."), "due")
     if not chapters:
         flash(_("There is nothing new to add to the chapters."), "done")
