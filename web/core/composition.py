@@ -142,7 +142,7 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     """Open a read-only transaction, which has the same services as a unit of work.
 
     Args:
-        keep_open: Keep the transaction open for the next `reading` of this request, which saves starting another. It is
+        hand_on: Keep the transaction open for the next `reading` of this request, which saves starting another. It is
             closed before any write and at the end of the request.
     """
     manager: AbstractContextManager[Reading]

@@ -39,7 +39,9 @@ class Provider:
     match_email: bool = False  # whether a verified email address identifies a person in the staff register
     # Who checks the second factor, or the sign-in methods (such as "mfa") that a token must report.
     second_factor: str | tuple[str, ...] = HERE
-    require_auth_time: bool | None = None  # None: required, unless the provider is older than this rule
+    # Whether re-authentication needs the token's `auth_time` claim. None means yes, except for a provider that was
+    # configured before an upgrade introduced the requirement.
+    require_auth_time: bool | None = None
     file: Path | None = field(default=None, compare=False)  # the file that defines the provider
 
     @property

@@ -371,6 +371,7 @@ class Settings:
     @property
     def own_file(self) -> Path | None:
         """The settings file of an installation in its own folder, or None for the system-wide installation."""
+        # `MACHINE` is the path of the system-wide settings file.
         return None if self.settings == MACHINE else self.settings
 
     def with_secret(self, secret_key: str) -> Settings:
