@@ -1,4 +1,4 @@
-"""The paged list of the cases behind a figure."""
+"""The paged list of the cases (process instances) behind a number on the analytics page."""
 
 from __future__ import annotations
 
@@ -63,11 +63,13 @@ def cases() -> str:
 
 
 def _figure(read: Reading, selection: Selection) -> SelectedFigure:
+    """Return the number that the query string selects: that of a step, an escalation level or a path."""
     query = request.args
     if step := query.get("step"):
         subset = next((member for member in Subset if member == query.get("subset", Subset.MEASURED)), None) or abort(
             404
         )
+        # The parameter `of` names the step's process, if that is a called one.
         find = partial(step_cases, read, selection, query.get("of") or selection.process_id, step, subset=subset)
         tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
         return SelectedFigure(tab, str(labels.SUBSETS[subset]), find, is_step=True)

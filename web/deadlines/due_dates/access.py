@@ -1,4 +1,8 @@
-"""The access table entries for the page of a task's deadline."""
+"""The access table entries for the page of a task's deadline.
+
+Each rule names a kind of task, the response for some roles, and the response for everybody else. The response `UNKNOWN`
+is 404, and `CHECKED` means that access is allowed and the input is then validated.
+"""
 
 from __future__ import annotations
 

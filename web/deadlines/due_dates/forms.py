@@ -1,4 +1,7 @@
-"""The form that records an order on a task's due date."""
+"""The form that records an official order to extend, pause or resume a task's deadline.
+
+Its fields describe the order, so none of them is filled from the stored deadline.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +44,7 @@ _FIELD_BY_ERROR_REASON: Final = {name: name for name in ("number", "authority", 
 class OrderForm(EditForm[DeadlineView]):
     """Extends, pauses or resumes a due date. An extension replaces the due date, so the user must have seen it."""
 
+    # The HTML inputs have the same name prefix as those of task forms.
     name_prefix = "v:"
 
     act = Choice[str](_l("What the order does"), stored=False)

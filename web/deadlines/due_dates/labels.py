@@ -59,6 +59,7 @@ class DeadlineHistoryText:
 
 def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[DeadlineHistoryText]:
     """Describe the history of a deadline, newest entry first."""
+    # Outside organisations may not learn which other offices were asked for an opinion.
     if is_hidden(read, deadline.element_id, deadline.task_id):
         return []  # The entries would reveal who was reminded and who answered.
     entries = mask_for_partner_by_key(read, deadline.business_key, deadline.history)
@@ -74,6 +75,7 @@ def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[Dea
 
 def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: str) -> DeadlineHistoryText:
     author = " · ".join(part for part in (names.at(entry.actor, entry.at), title) if part)
+    # RUNG is a triggered escalation level, and DEED is an action that a level ran.
     if entry.kind is DeadlineEventKind.RUNG:
         return DeadlineHistoryText(
             entry.at, _describe_escalation(entry, names), author, tuple(_describe_notification_delay(entry))

@@ -1,4 +1,7 @@
-"""The access table entries for the escalation policy pages."""
+"""The access table entries for the escalation policy pages, whose endpoints are named `ladders`.
+
+`OVERSEERS` are administrators and auditors. `managed_lines` allows only administrators by default.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The forms that edit an escalation policy and assign it to a process, step or role."""
+"""The forms that edit an escalation policy and assign it to a process, step or role.
+
+A policy is a list of levels, each of which notifies people or acts on a task some days before or after its due date.
+The inputs use the stored names: `ladder` is the policy, `rungs` are its levels and `tells` are a level's recipients.
+Their prefix `v:` is the one that task forms use.
+"""
 
 from __future__ import annotations
 
@@ -105,7 +110,7 @@ class LevelRow(FieldSet):
 
 
 class Levels(Rows[LevelRow]):
-    """The levels of a policy, which a message quotes as the list of policies shows them."""
+    """The rows of a policy's levels. Messages about a row use the same wording as the list of policies."""
 
     @override
     def row_in_words(self, row: Mapping[str, Any]) -> str:
@@ -129,7 +134,7 @@ class PolicyFields(Form):
     reason = LongText(_l("Reason for the change"), limit=2000, hint=_l("It is kept with this version."), stored=False)
 
     def offer_roles(self) -> None:
-        """List the audiences, and the roles under their present names."""
+        """Fill the choices of recipients with the general audiences and the roles' current names."""
         roles = {f"{ROLE}{role}": role_display_name(role) for role in LISTED_RECIPIENT_ROLES}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
         self.change("rungs.tells", choices={**AUDIENCES, **roles})
@@ -163,6 +168,7 @@ class NewPolicyForm(PolicyFields):
 class EditPolicyForm(PolicyFields, EditForm[EscalationPolicy]):
     """Saves a new version of a policy."""
 
+    # Any concurrent edit is a conflict.
     merges = False
 
     def __init__(self, policy: EscalationPolicy) -> None:
@@ -225,6 +231,7 @@ def _lock_and_read_policies(uow: UnitOfWork) -> EscalationPolicies:
 
 
 def _level_to_row(level: EscalationLevel) -> Mapping[str, object]:
+    # `acts` are the level's actions, and `deed` is the kind of an action.
     actions = {action.deed: action.value for action in level.acts}
     listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in LISTED_RECIPIENT_ROLES)}
     position = next((recipient for recipient in level.tells if recipient not in listed), "")

@@ -1,4 +1,8 @@
-"""Renders the escalation policy pages, with each policy's levels, assignments and versions."""
+"""Renders the escalation policy pages, with each policy's levels, assignments and versions.
+
+A policy says who is reminded before and after a due date. In stored names and template paths, a policy is a `ladder`
+and its levels are `rungs`.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +27,7 @@ from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, pa
 from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
 from workflows.deadlines.due_dates.models import EscalationPolicyRevision, EscalationPolicyVersion
 
+# Takes the place of a name in the URL of the form for a new policy.
 NEW: Final = "new"
 MAX_VERSIONS: Final = 50
 
@@ -100,13 +105,13 @@ def _assignments(read: Reading, policies: EscalationPolicies) -> list[PolicyAssi
     titles = step_titles(read)
     return [
         PolicyAssignmentView(
-            use,
-            titles.get(use.process_id, use.process_id),
-            titles.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
-            role_display_name(use.role) if use.role else "",
+            target,
+            titles.get(target.process_id, target.process_id),
+            titles.get(f"{target.process_id}/{target.element_id}", target.element_id) if target.element_id else "",
+            role_display_name(target.role) if target.role else "",
             translated(policies.policies_by_name[name].title) if name in policies.policies_by_name else name,
         )
-        for use, name in sorted(
+        for target, name in sorted(
             policies.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
         )
     ]

@@ -1,6 +1,7 @@
 """The pages that list, assign and edit escalation policies, and show the versions of each.
 
-Their forms become commands, whose before and after are translated here for display.
+A policy (`ladders` in URLs) says who is reminded before and after a due date. Each form becomes a command, which a
+second administrator may have to approve.
 """
 
 from __future__ import annotations
@@ -77,6 +78,7 @@ def _find_policy(read: Reading, name: str) -> EscalationPolicy | None:
     return policy
 
 
+# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
 @converts("ladders.save")
 def _stored_policy(read: Reading, stored_form: StoredForm) -> SavePolicy:
     form = NewPolicyForm()
@@ -94,6 +96,7 @@ def _describe_level_json(_read: Reading, level_json: str) -> str:
     return "; ".join((level.recipients, *level.more))
 
 
+# Register how the approval page displays the command and its old and new values.
 presents(SavePolicy, subject=lambda _read, command: translated(command.title))
 value_kind("policy", lambda _read, title: translated(title))
 value_kind("policy_field", lambda _read, _code: _("Title"))

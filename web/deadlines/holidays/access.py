@@ -16,6 +16,7 @@ from web.core.permissions.access_terms import (
     under,
 )
 
+# Administrators have access, and their input is then validated.
 _MANAGED_CHECKED: Final = page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED)
 
 ROUTES: Final = (

@@ -64,12 +64,14 @@ def change(revision: int) -> str:
         )
         page_moves, pagination = cursor_page("after", moved, DEADLINES_PER_PAGE, lambda move: move.clock_id)
         holidays = changed_in(read.session, revision)
-        open_from = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
+        first_unannounced_day = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
         return render_template(
             "holidays/change.html",
             revision=matches[0],
             holidays=holidays,
-            open_from=open_from if any(day.date.year >= open_from.year for day in holidays) else None,
+            open_from=first_unannounced_day
+            if any(day.date.year >= first_unannounced_day.year for day in holidays)
+            else None,
             recount=recalculation,
             moved=page_moves,
             pagination=pagination,

@@ -91,6 +91,7 @@ def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
 
 
 def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
+    """Preview or save a holiday. If the calendar has changed since the preview, preview it again with status 409."""
     with reading() as read:
         existing = get_holiday(read.session, holiday_id) if holiday_id is not None else None
         form = HolidayForm(existing)
@@ -114,6 +115,7 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
+# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
 @converts("holidays.add", "holidays.correct_submit")
 def _stored_holiday(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
     existing = get_holiday(read.session, stored_form.arguments["holiday_id"]) if stored_form.arguments else None

@@ -35,6 +35,7 @@ from workflows.organization.geography import NATION
 from workflows.organization.safeguards.last_administrator import lock_administration
 
 MAX_TEXT_LENGTH: Final = 200
+# A date over 30 years away is refused, and one over 5 years away must be confirmed.
 _DATE_LIMITS: Final = {
     "earliest": [years_away(-30), years_away(-5, ask=True)],
     "latest": [years_away(30), years_away(5, ask=True)],
@@ -49,8 +50,10 @@ def _note(label: DisplayText, *, required: bool = True) -> LongText:
 class PreviewedForm(Form):
     """A form whose change is saved from a preview, which is valid for one revision of the calendar."""
 
+    # The HTML inputs have the same name prefix as those of task forms.
     name_prefix = "v:"
 
+    # The submit button that was pressed.
     act = Parameter(str)
 
     @property
@@ -84,6 +87,7 @@ class HolidayForm(PreviewedForm):
                 "name": existing.name,
                 "source": existing.source,
             }
+            # An awaited holiday is a placeholder whose date has not been announced.
             if existing.kind is not HolidayKind.AWAITED:
                 initial |= {"kind": str(existing.kind), "date": existing.date, "announced_on": existing.announced_on}
         super().__init__(initial)
@@ -162,6 +166,7 @@ class AnnouncedForm(EditForm[dt.date]):
     """Changes the day until which all holidays are announced."""
 
     name_prefix = "v:"
+    # Any concurrent edit is a conflict.
     merges = False
 
     until = Day(_l("All holidays are announced until"), within=_DATE_LIMITS)

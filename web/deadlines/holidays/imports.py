@@ -1,6 +1,8 @@
 """Imports holidays from a file. One route takes both the upload form and the form of the preview.
 
-The preview compares the file's rows with the calendar and says what is wrong with them.
+The preview compares the file's rows with the calendar and says what is wrong with them. The user ticks the rows to add,
+and may edit the file's text. `HolidayImporter` plugs these steps into the shared import flow (`web.imports`), which
+keeps the file and the user's unconfirmed choices (the draft) in a `StoredImport`.
 """
 
 from __future__ import annotations
@@ -100,14 +102,18 @@ def selected_holidays(lines: Sequence[HolidayPreviewRow]) -> list[SeedHoliday]:
 def compare_with_calendar(
     read: Reading, lines: Sequence[HolidayLine], form: MultiDict[str, str], saved: Mapping[str, bool] | None = None
 ) -> list[HolidayPreviewRow]:
-    """Compare rows with the calendar. The form has the ticks of the days that it shows; `saved` has earlier ones."""
+    """Return the preview rows: whether each holiday is already in the calendar, and whether it is selected.
+
+    The form lists the rows that it displayed in `shown` and the ticked ones in `take`. `saved` holds the ticks from
+    earlier visits.
+    """
     ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
     days = [line.holiday.date for line in lines if line.holiday is not None]
     existing = holidays_of(read.session, min(days), max(days)) if days else []
     names_by_day = {(holiday.date, holiday.area): holiday.name for holiday in existing}
     exact = {(holiday.date, holiday.area, holiday.name) for holiday in existing}
     rows = []
-    for record, line in zip(record_keys(source_line.at for source_line in lines), lines, strict=True):
+    for record_key, line in zip(record_keys(source_line.at for source_line in lines), lines, strict=True):
         holiday = line.holiday
         if holiday is None:
             rows.append(HolidayPreviewRow(line, "", is_known=False, other="", chosen=False))
@@ -117,7 +123,7 @@ def compare_with_calendar(
         other_name = "" if is_known else _existing_holiday_name(names_by_day, holiday)
         fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= MAX_NAME_LENGTH
         default_tick = line.trouble is None and not other_name
-        is_ticked = ticks.get(key, (saved or {}).get(record, default_tick))
+        is_ticked = ticks.get(key, (saved or {}).get(record_key, default_tick))
         is_addable = fits and not is_known and line.trouble is not HolidayProblem.REPEATED
         rows.append(
             HolidayPreviewRow(
@@ -186,6 +192,7 @@ class HolidayImporter(TableImporter):
             raise FileUnreadable(
                 f"Expected at most {MAX_FILE_BYTES} bytes, but there are more.", reason=UnreadableReason.TOO_LARGE
             )
+        # Phone and ID numbers are masked before the text is stored.
         reader = self.reader(name, {"area": _area(request.form), "text": mask_numbers(decode(file))})
         return read_table(read.session, reader, open_holidays(file), {}, office=current_user_office())
 
@@ -200,11 +207,13 @@ class HolidayImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        listed = load_holidays(stored.content)
+        holiday_list = load_holidays(stored.content)
         draft = draft_of(stored)
-        lines = compare_with_calendar(read, listed.lines, request.form, draft.get("ticks"))
+        lines = compare_with_calendar(read, holiday_list.lines, request.form, draft.get("ticks"))
         days = selected_holidays(lines)
-        findings = (finding for finding in listed.findings if finding.code is not Code.ASSUMED or not stored.source)
+        findings = (
+            finding for finding in holiday_list.findings if finding.code is not Code.ASSUMED or not stored.source
+        )
         context = {
             "lines": lines,
             "chosen": days,
@@ -215,7 +224,7 @@ class HolidayImporter(TableImporter):
             "troubles": PROBLEM_MESSAGES,
             "areas": served_choices(),
             "area_name": area_name,
-            "has_rejected": any(line.trouble for line in listed.lines),
+            "has_rejected": any(line.trouble for line in holiday_list.lines),
         }
         return ImportPage("holidays/import_preview.html", options_of(stored) | draft | context)
 
@@ -233,9 +242,13 @@ class HolidayImporter(TableImporter):
         lines = compare_with_calendar(uow, load_holidays(stored.content).lines, request.form)
         if not selected_holidays(lines) or any(line.is_unseen for line in lines):
             return None
-        seen = request.form.get("seen", 0, type=int)
+        previewed_revision = request.form.get("seen", 0, type=int)
         return ChangeCalendar(
-            CalendarChange(add=selected_holidays(lines)), _note(request.form), seen, stored.id, stored.revision
+            CalendarChange(add=selected_holidays(lines)),
+            _note(request.form),
+            previewed_revision,
+            stored.id,
+            stored.revision,
         )
 
     @override
@@ -326,6 +339,7 @@ def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
 
 @converts("holidays.file_submit")
 def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
+    """Convert an approval request that an earlier release stored as a raw form into a command."""
     form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
     lines = compare_with_calendar(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
     if not selected_holidays(lines) or any(line.chosen and line.is_unseen for line in lines):

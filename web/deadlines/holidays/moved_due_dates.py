@@ -84,9 +84,9 @@ def _effect(deadline: MovedDeadline) -> Effect:
 
 def apply_calendar_change(change: CalendarChange, *, note: str) -> int | None:
     """Apply a change and return its revision, or None if the calendar has changed since the preview."""
-    seen = request.form.get("seen", 0, type=int)
+    previewed_revision = request.form.get("seen", 0, type=int)
     try:
-        revision = submit_change(ChangeCalendar(change, note, seen))
+        revision = submit_change(ChangeCalendar(change, note, previewed_revision))
     except RequestOutdated:
         return None
     recalculate_briefly()
@@ -111,6 +111,7 @@ def _area_or_office(read: Reading, code: str) -> str:
     return area_name(code) if office is None else unit_name(office, language=language())
 
 
+# Register how the approval page displays calendar changes, and what runs after one is applied.
 presents(ChangeCalendar, done=_approved)
 present_undo(UndoHolidayImport, after=recalculate_briefly)
 value_kind("calendar_field", lambda _read, code: _FIELDS[code])

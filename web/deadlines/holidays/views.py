@@ -68,8 +68,9 @@ def index() -> str:
         criteria = _filter_from_request(today)
         holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
         calendar = read_calendar(read.session, areas_or_nation(criteria.area or own_unit() or NATION))
+        # An awaited holiday is a placeholder whose date has not been announced.
         announced = [holiday for holiday in holidays if holiday.kind is not HolidayKind.AWAITED]
-        manages = opens("holidays.new")
+        may_manage = opens("holidays.new")
         return render_template(
             "holidays/index.html",
             wish=criteria,
@@ -86,8 +87,8 @@ def index() -> str:
             if criteria.first <= today <= criteria.last
             else None,
             area_name=area_name,
-            manages=manages,
-            offered=new_shipped_holidays(read.session) if manages else [],
+            manages=may_manage,
+            offered=new_shipped_holidays(read.session) if may_manage else [],
         )
 
 

@@ -84,6 +84,7 @@ def announced_submit() -> str | tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=saved.result), code=303)
 
 
+# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
 @converts("holidays.hours_submit")
 def _stored_hours(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
     area = stored_form.first("v:area")

@@ -1,4 +1,8 @@
-"""The access table entries for the deadline overview pages."""
+"""The access table entries for the deadline overview pages.
+
+A rule gives the response that each role gets for a kind of plan. The response `UNKNOWN` is 404, and `CHECKED` means
+that access is allowed and the input is then validated.
+"""
 
 from __future__ import annotations
 

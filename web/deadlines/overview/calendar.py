@@ -66,6 +66,7 @@ def calendar() -> str:
             selected_steps = steps_due(
                 read.session, extent, selected_day, selected_day + dt.timedelta(days=1), now=read.now
             )
+        # `capacity` is the position in which the user is working. Its unit's holidays are shown.
         home = current_user.capacity.unit if current_user.capacity else NATION
         grid = tuple(_grid(month, today, days, steps, unit_holidays_lookup(read.session)(home)))
         return render_template(
@@ -104,6 +105,7 @@ def _owner_labeller(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueSte
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.unit == NATION}))
 
     def owner_label(step: DueStep) -> str:
+        # Outside organisations may not learn which other offices were asked for an opinion.
         if is_hidden(read, step.element_id, step.task_id):
             return an_invited_office()
         if step.unit == NATION and step.business_key in subjects:

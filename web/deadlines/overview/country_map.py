@@ -1,4 +1,8 @@
-"""The map that colours provinces by their delay, with a table of the same data."""
+"""The map that colours provinces by their delay, with a table of the same data.
+
+A province is late only for deadlines that passed while it had the task (`own_late`), not for tasks that were already
+overdue when they arrived.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,7 @@ def delay_category(row: DeadlineBoardRow | None) -> str:
 
 
 def _map(extent: Extent, rows: Mapping[str, DeadlineBoardRow]) -> AreaMap:
+    # Each category has a key, a label, a shade and the name of a theme colour.
     categories = (
         Category("on-time", _("nothing late"), 1, "brand"),
         Category("came-late", describe_received_overdue(0), 1, "due"),

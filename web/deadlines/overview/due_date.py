@@ -1,4 +1,8 @@
-"""Views that show one deadline with its history, remind its owner and record why it is late."""
+"""Views that show one deadline with its history, remind its owner and record why it is late.
+
+`clock_id` is the deadline's ID. The flash categories "done", "due" and "late" are the styles for success, warning and
+error.
+"""
 
 from __future__ import annotations
 

@@ -38,6 +38,7 @@ class DeadlineFilters:
     show: str = ""
     """The steps to list: `soon`, `on_time`, `all` open ones or, if empty, the late ones."""
     page: int = 1
+    # The codes of the regions and clusters that are collapsed on the board.
     folded: tuple[str, ...] = ()
 
     @classmethod
@@ -87,12 +88,12 @@ class DeadlineFilters:
         return tuple(sorted(set(self.folded) ^ {code}))
 
     def cut(self, extent: Extent) -> Extent:
-        """Narrow an extent to the selected region, cluster or unit."""
+        """Narrow the visible units to the selected region, cluster or unit."""
         return extent.cut(region=self.region, cluster=self.cluster, unit=self.unit)
 
 
 def own_extent(read: Reading) -> Extent:
-    """Return the units whose deadlines the user sees in their current capacity."""
+    """Return the units whose deadlines the user sees in the position in which they are working."""
     return extent_of(read.session, sight(), read.now)
 
 
@@ -117,4 +118,5 @@ def unit_holidays_lookup(session: Session) -> NonWorkingDaysLookup:
     def of_areas(areas: tuple[str, ...]) -> DaysOff:
         return read_calendar(session, areas).non_working_days
 
+    # The first three areas are the nation, the region and the province.
     return cache(lambda unit: of_areas(tuple(areas_or_nation(unit)[:3])))

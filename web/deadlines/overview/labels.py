@@ -58,15 +58,15 @@ class BoardCellFormatter:
 
 @lru_cache(maxsize=20_000)
 def _format_cell(
-    _language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int
+    _language: str, column: str, lateness: Lateness, days: int, count: int, arrived_overdue: int
 ) -> BoardCellText:
     """Format one cell. `_language` only serves as part of the cache key."""
-    arrived_in_time = count - came_late
+    arrived_in_time = count - arrived_overdue
     head = (icon(*_ICONS[lateness]) if arrived_in_time else icon("clock")) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
     steps = [_steps(arrived_in_time)] if arrived_in_time else []
-    if came_late:
-        steps.append(f"{describe_received_overdue(0)} {_steps(came_late)}")
+    if arrived_overdue:
+        steps.append(f"{describe_received_overdue(0)} {_steps(arrived_overdue)}")
     return BoardCellText(KINDS[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query)
 
 

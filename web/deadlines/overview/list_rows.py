@@ -48,7 +48,9 @@ class DeadlineListRow:
     reminded: str
     """The date of the last manual reminder, or empty if there was none."""
     is_reminded_today: bool
+    # The forecast of when the step will end.
     outlook: Outlook | None
+    # The last day on which the step can end without making its plan miss a deadline.
     safe: SafeDate | None
 
 
@@ -81,7 +83,8 @@ def build_deadline_rows(
         unit = units.get(work_item.home)
         owner = names.get(work_item.assignee, work_item.assignee) if work_item.assignee else ""
         action = last_actions.get(work_item.instance_id)
-        is_partner = is_partner_under(work_item.business_key)  # Only partners need the masking lookups below.
+        # Partners (outside organisations) may not see who else gives an opinion.
+        is_partner = is_partner_under(work_item.business_key)
         if is_partner and is_hidden(read, work_item.element_id, work_item.task_id):
             owner = ""
             office = an_invited_office()

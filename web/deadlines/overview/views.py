@@ -1,4 +1,8 @@
-"""The page with the deadline board and the list of its steps."""
+"""The page with the deadline board and the list of its steps.
+
+The board counts running deadlines, with a column for each stage of a plan and a row for each unit (`place`): a
+province, a cluster of provinces, a region or the nation.
+"""
 
 from __future__ import annotations
 

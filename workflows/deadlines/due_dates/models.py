@@ -1,6 +1,8 @@
 """The tables (clock_*) for task deadlines, their history and the escalation policies.
 
-In the stored names, a clock is a deadline, a ladder is an escalation policy and a rung is one of its levels.
+An escalation policy says who is reminded before and after a due date. Each of its levels is identified by its distance
+from the due date in working days. In the stored names, a clock is a deadline, a ladder is an escalation policy, a rung
+is a level and a deed is a level's action. A `capacity` column holds the position in which the user acted.
 """
 
 from __future__ import annotations
@@ -56,17 +58,21 @@ class TaskDeadline(Base):
     id: Mapped[Key]
     task_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_task.id"), unique=True)
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
+    # Identifies what the process instance is about, such as a plan.
     business_key: Mapped[Txt | None]
     process_id: Mapped[Txt]
     element_id: Mapped[Txt]
     name: Mapped[Txt]
+    # The code of the responsible province or office.
     unit: Mapped[Txt]
     groups: Mapped[Txt]  # The comma-separated groups that are responsible while the task has no assignee.
+    # The comma-separated users who may claim the task.
     users: Mapped[Txt]
     assignee: Mapped[Txt | None]
     started_by: Mapped[Txt]  # The event that started the deadline.
     started_at: Mapped[Moment]
     rule: Mapped[Txt]  # The rule as written in the diagram.
+    # The legal basis of the deadline, or else the task's name.
     basis: Mapped[Txt]
     original_due: Mapped[Moment]
     due: Mapped[Moment]
@@ -106,6 +112,7 @@ class DeadlineEvent(Base):
     old_due: Mapped[Moment | None]
     due: Mapped[Moment | None]
     reason: Mapped[Txt]
+    # The reference of the official order behind the change, if there is one.
     order_ref: Mapped[Txt]
     rung: Mapped[int | None]
     planned_at: Mapped[Moment | None]  # When an escalation level was scheduled. Its delay is `at` minus this.

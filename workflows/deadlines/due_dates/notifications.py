@@ -1,4 +1,8 @@
-"""Builds the keys of deadline notifications, and withdraws the notifications when the task ends."""
+"""Builds the keys of deadline notifications, and withdraws the notifications when the task ends.
+
+The notifications are found again by rebuilding their keys from the deadline's history. In that table, `clock_id` is the
+deadline, `rung` is the escalation level and `told` is a JSON object whose keys are the notified people.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Reads a task's deadline with its history, and explains how its due date was calculated."""
+"""Reads a task's deadline with its history, and explains how its due date was calculated.
+
+An escalation policy (stored as `ladder`) says who is reminded around the due date. Each of its levels (`rung`) is
+identified by its distance from the due date in working days. The column `clock_id` refers to the deadline.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +38,7 @@ class DeadlineHistoryEntry:
     at: dt.datetime
     kind: DeadlineEventKind
     actor: str
+    # The position in which the actor worked.
     capacity: str
     old_due: dt.datetime | None
     due: dt.datetime | None
@@ -75,10 +80,14 @@ class DeadlineView:
     role: str
     policy_name: str
     """The escalation policy that the diagram names, if any."""
+    # When the current due date and policy took effect. Earlier levels are not triggered.
     laddered_since: dt.datetime
     climbed: int | None
+    # The rule for the due date, as written in the diagram.
     rule: str
+    # The legal basis of the deadline.
     basis: str
+    # The event that started the deadline.
     started_by: str
     started_at: dt.datetime
     original_due: dt.datetime
@@ -91,6 +100,7 @@ class DeadlineView:
     ended_at: dt.datetime | None
     working_days_late: int | None
     next_level: int | None
+    # When the deadline is next checked for escalation.
     next_at: dt.datetime | None
     history: tuple[DeadlineHistoryEntry, ...]
     orders: tuple[DeadlineOrderView, ...]
@@ -184,7 +194,10 @@ _DEADLINE_STARTS_BY_TASK: Final = PreparedOfSome(
 
 
 def task_arrival_times(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
-    """Return when each task arrived, by ID. A task restarted by a repair arrived when its deadline began."""
+    """Return when each task arrived, by ID.
+
+    If an administrator's repair has restarted a task, it counts as having arrived when its original deadline began.
+    """
     arrival_times = {task.id: task.created_at for task in tasks}
     if late_task_ids := [task.id for task in tasks if was_overdue_on_arrival(task.due_at, task.created_at)]:
         arrival_times |= {

@@ -1,4 +1,8 @@
-"""The command that changes holidays and working hours. It needs approval if it concerns several provinces."""
+"""The command that changes holidays and working hours.
+
+A change that concerns several provinces falls under the two-person rule: a second administrator sees its `differences`
+and must approve it. Every applied change creates a numbered revision of the calendar.
+"""
 
 from __future__ import annotations
 
@@ -37,12 +41,14 @@ class ChangeCalendar(ChangeCommand[int]):
     """Change the calendar and start moving due dates. The result is the new revision."""
 
     kind: ClassVar[str] = "calendar"
+    # The two-person rule knows a change of the calendar as the action "days_off".
     covers: ClassVar[tuple[str, ...]] = ("days_off",)
 
     change: CalendarChange
     reason: str
     seen: int | None = None  # the revision for which the requester previewed the moved due dates
     import_id: int | None = None  # the stored import that the holidays come from
+    # The revision that the stored import must still have.
     import_revision: int = 0
 
     @override
@@ -74,6 +80,7 @@ class ChangeCalendar(ChangeCommand[int]):
             ApprovalDifference((day(holiday.date), CodedValue("area", holiday.area)), (), _holiday_values(holiday))
             for holiday in change.add
         ]
+        # An announced holiday also withdraws the placeholder that was awaiting its date.
         for holiday_id in sorted({*change.withdraw, *find_settled_awaited_ids(session, change.add)}):
             withdrawn_holiday = get_holiday(session, holiday_id)
             rows.append(
@@ -89,6 +96,7 @@ class ChangeCalendar(ChangeCommand[int]):
             rows.append(ApprovalDifference(_hours_item(hours), _hours_values(before), _hours_values(hours)))
         withdrawn = (schedule for schedule in hours_of(session) if schedule.id in change.withdraw_hours)
         rows += [ApprovalDifference(_hours_item(schedule), _hours_values(schedule), ()) for schedule in withdrawn]
+        # `announced_until` is the date up to which all holidays have been announced.
         if change.announced_until is not None:
             item = (CodedValue("calendar_field", "announced_until"),)
             rows.append(ApprovalDifference(item, (day(announced_until_now(session)),), (day(change.announced_until),)))
@@ -146,6 +154,7 @@ def _spans_provinces(session: Session, change: CalendarChange) -> bool:
     )
     if change.hours:
         other_areas += [hours.area for hours in hours_of(session)]
+    # None stands for an area that is not within one province, such as a region.
     return None in changed_provinces or len(changed_provinces | (set(map(province_of, other_areas)) - {None})) > 1
 
 

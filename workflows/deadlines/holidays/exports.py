@@ -50,4 +50,5 @@ def as_icalendar(holidays: Sequence[StoredHoliday], *, name: str, now: dt.dateti
 
 
 def _announced(holidays: Sequence[_Holiday]) -> list[_Holiday]:
+    """Return the holidays whose date has been announced."""
     return [holiday for holiday in holidays if holiday.kind is not HolidayKind.AWAITED]

@@ -45,6 +45,7 @@ _OBSERVANCES: Final = ("observance", "วันสำคัญ")  # Google's des
 class CalendarOccurrence:
     """One occurrence of an iCalendar event, read as a holiday."""
 
+    # The position of the event in the file, counted from 1.
     number: int
     name: str
     first: dt.date | None

@@ -1,6 +1,7 @@
 """Reads holidays from office spreadsheets and iCalendar files, in any of their encodings.
 
-Notes are skipped. Each line is returned with its content, or with the reason why it cannot be used. The sheets of a
+Notes are skipped. The result has a `HolidayLine` for each day, whose `trouble` says why it cannot be used, if so. An
+`Interpreter` records what the reader assumed, such as the year, and applies the user's corrections. The sheets of a
 workbook can also be turned into text, so that a user can correct it on a page before it is read.
 """
 
@@ -45,11 +46,13 @@ __all__ = ["HolidayLine", "HolidayList", "HolidayProblem", "decode", "open_holid
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
 """Matches the heading above each sheet's lines. It is omitted if the only sheet has a default name."""
 _DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
+# Five digits that begin with 4 are an Excel serial date.
 _NUMERIC_DATE: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
 _WORD_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _MAX_EMPTY_ROWS: Final = 1_000  # Empty rows are written too, so that line numbers match those in Excel.
 MAX_LINES: Final = 5_000
 _ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
+# A "sentence" column holds the date and the name together, as in an announcement.
 _KIND: Final = TableKind(
     field_of=field_of,
     is_enough=lambda fields: {"date", "name"} <= set(fields) or "sentence" in fields,
@@ -119,6 +122,7 @@ def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[Holida
 
 
 def _entry_rows(text: str) -> Iterator[SheetRow]:
+    """Yield a heading row and then a row for each occurrence in an iCalendar text."""
     yield SheetRow(1, _ENTRY_HEADINGS)
     for number, entry in enumerate(islice(read_entries(text), MAX_LINES + 1), 2):
         flags = {
@@ -138,20 +142,23 @@ def _entry_rows(text: str) -> Iterator[SheetRow]:
 def _read_sheets(
     opened: OpenedFile, interpreter: Interpreter, *, area_of: AreaOf, area: str | None
 ) -> Reading[HolidayLine]:
+    """Read the holiday tables of all sheets. Tables are detected only in sheets that seem to list days."""
     findings: list[ReaderFinding] = []
-    dated = {sheet.name for sheet in dated_sheets(opened.sheets)}
+    dated_sheet_names = {sheet.name for sheet in dated_sheets(opened.sheets)}
 
     def lines() -> Iterator[HolidayLine]:
         tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
         for sheet, tally in zip(opened.sheets, tallies, strict=True):
-            kind = _KIND if sheet.name in dated else replace(_KIND, detect=lambda _sheet: [])
+            kind = _KIND if sheet.name in dated_sheet_names else replace(_KIND, detect=lambda _sheet: [])
             tables = sheet_tables(sheet, interpreter, kind)
             for table in tables:
                 reader = HolidayReader(table, tally, HolidayTableContext(table, interpreter, area_of, area))
                 yield from (
-                    replace(line, sheet=sheet.name or "") if len(dated) > 1 else line for line in reader.lines()
+                    replace(line, sheet=sheet.name or "") if len(dated_sheet_names) > 1 else line
+                    for line in reader.lines()
                 )
                 findings.extend(reader.findings)
+            # Compare the rows with any count that the sheet states, such as "19 days".
             tally.check(tables, "วัน|รายการ|days")
         check_grand_totals(interpreter, tallies)
 

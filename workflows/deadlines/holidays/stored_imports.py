@@ -1,4 +1,8 @@
-"""Reads a file of holidays for an import, and records its outcome. Pages and commands share this module."""
+"""Reads a file of holidays for an import, and records its outcome.
+
+An uploaded file is kept as a `StoredImport`, so that the user can review it before it is applied and undo it
+afterwards. Pages and commands share this module.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +35,9 @@ class HolidayReader(TableReader):
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         source = self.mask(opened, choices)
-        listed = read_holidays(source, area_of=self.area_of, area=self.area, choices=choices)
-        content = dump({"lines": listed.lines, "findings": listed.findings})
-        return ParsedFile(content, listed.interpretation, source, rows=len(listed.lines))
+        holiday_list = read_holidays(source, area_of=self.area_of, area=self.area, choices=choices)
+        content = dump({"lines": holiday_list.lines, "findings": holiday_list.findings})
+        return ParsedFile(content, holiday_list.interpretation, source, rows=len(holiday_list.lines))
 
 
 def load_holidays(content: str) -> HolidayList:
@@ -43,15 +47,17 @@ def load_holidays(content: str) -> HolidayList:
 
 def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: int, now: dt.datetime) -> None:
     """Record that an import has added holidays in a revision of the calendar."""
-    listed = load_holidays(stored.content).lines
-    keys = [holiday_key(line.holiday.date, line.holiday.area) for line in listed if line.holiday]
-    lines = [line for line in listed if line.trouble and line.holiday not in added]
+    file_lines = load_holidays(stored.content).lines
+    keys = [holiday_key(line.holiday.date, line.holiday.area) for line in file_lines if line.holiday]
+    rejected_lines = [line for line in file_lines if line.trouble and line.holiday not in added]
     outcome = {"added": len(added), "revision": revision}
-    mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now, item_keys=keys)
+    mark_applied(
+        stored, outcome=outcome, rejected=dump({"lines": rejected_lines, "findings": []}), now=now, item_keys=keys
+    )
     stored.options = "{}"
     stored.undo = dump(HolidayRecord(revision))
 
 
 def holiday_key(day: dt.date, area: str) -> str:
-    """Return the key by which two imports list the same holiday."""
+    """Return the key that identifies a holiday across imports."""
     return f"{day} {area}"

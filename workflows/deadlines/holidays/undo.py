@@ -1,4 +1,8 @@
-"""Undoes an import of holidays with a new revision of the calendar, which also recalculates open due dates."""
+"""Undoes an import of holidays with a new revision of the calendar, which also recalculates open due dates.
+
+A holiday's `added_in` and `withdrawn_in` are IDs of calendar revisions. A `Dependency` is something that has relied on
+the import since it was applied, such as a corrected holiday or a moved deadline.
+"""
 
 from __future__ import annotations
 
@@ -56,6 +60,7 @@ class UndoHolidayImport(UndoImport):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         stored = self.stored(uow)
+        # If a second person had to approve the import, undoing it needs approval too.
         return (
             self.covers
             if _revision(uow.session, stored).request_id
@@ -98,11 +103,14 @@ def _inverse_change(session: Session, stored: StoredImport) -> ChangeCalendar:
     columns = select(*(getattr(Holiday, field.name) for field in fields(SeedHoliday)))
     replaced = session.execute(columns.filter_by(withdrawn_in=revision.id).order_by(Holiday.id))
     earlier = select(CalendarRevision.announced_until).where(CalendarRevision.id < revision.id)
-    until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
+    previous_until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
     change = CalendarChange(
         add=[SeedHoliday(**row._asdict() | {"kind": HolidayKind(row.kind)}) for row in replaced],
         withdraw=session.scalars(added).all(),
-        announced_until=until if until != revision.announced_until == announced_until_now(session) else None,
+        # Restore the date up to which holidays are announced only if the import was the last to change it.
+        announced_until=previous_until
+        if previous_until != revision.announced_until == announced_until_now(session)
+        else None,
     )
     return ChangeCalendar(change, f"{UNDO_REASON} {stored.name}")
 
@@ -110,13 +118,14 @@ def _inverse_change(session: Session, stored: StoredImport) -> ChangeCalendar:
 def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.datetime) -> Iterator[Dependency]:
     """Yield the deadlines that the holidays moved, if somebody has used the extra time or was reminded of them."""
     session = uow.session
-    closing = NewHolidays((), uow.now)
+    no_new_holidays = NewHolidays((), uow.now)
     calendars = partial(read_calendar, session), CalendarPreview(session, change).calendar_of
-    counters = [DueDateCalculator(session, areas_of, calendar, closing) for calendar in calendars]
+    calculators = [DueDateCalculator(session, areas_of, calendar, no_new_holidays) for calendar in calendars]
     was_open = (TaskDeadline.state == DeadlineState.RUNNING) | (
         TaskDeadline.state.in_((DeadlineState.MET, DeadlineState.MISSED)) & (TaskDeadline.ended_at >= since)
     )
     events = select(DeadlineEvent.id).where(DeadlineEvent.clock_id == TaskDeadline.id, DeadlineEvent.at >= since)
+    # A RUNG event records that an escalation level was triggered.
     escalated = events.where(DeadlineEvent.kind == DeadlineEventKind.RUNG).exists().label("escalated")
     query = (
         select(TaskDeadline.__table__, escalated)
@@ -127,7 +136,7 @@ def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.d
     while deadlines := session.execute(query.where(TaskDeadline.id > last_id).limit(_BATCH)).all():
         last_id = deadlines[-1].id
         current_dates, dates_after_undo = (
-            {move.deadline_id: move.due for move in counter.moved(deadlines)} for counter in counters
+            {move.deadline_id: move.due for move in calculator.moved(deadlines)} for calculator in calculators
         )
         for deadline in deadlines:
             due = dates_after_undo.get(deadline.id, deadline.due)

@@ -1,4 +1,8 @@
-"""The calendar, cycle dates and variables with which one schedule is calculated."""
+"""The calendar, cycle dates and variables with which one schedule is calculated.
+
+A schedule forecasts the dates of a process's steps without running it. A cycle is one round of planning, whose calendar
+sets a date for each main step. A unit is the province or cluster of provinces that writes a plan.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ class CycleCalendars:
             self._days.setdefault((row.cycle_id, row.unit), {})[row.step] = day_of(row.due), row.due != row.original_due
 
     def of(self, cycle_id: int, unit: str) -> CycleDays:
-        """Return the dates that apply to a unit."""
+        """Return the cycle's general dates (stored under the unit ""), overridden by the unit's own dates."""
         return self._days.get((cycle_id, ""), {}) | self._days.get((cycle_id, unit), {})
 
 
@@ -83,7 +87,10 @@ class _InMemoryCycleDueDates(CycleDueDates):
 
 
 class ScheduleContext:
-    """Evaluates expressions and due dates for one unit in one cycle."""
+    """Evaluates expressions and due dates for one unit in one cycle.
+
+    `by_letter` means that the national review takes place outside this installation, by official letter.
+    """
 
     def __init__(
         self, session: Session, unit: str, start: dt.date, days: CycleDays, cycle: Cycle | None, *, by_letter: bool
@@ -99,13 +106,14 @@ class ScheduleContext:
         self._unit_variables = {"unit", "plan_key", "cluster_key"}
         self._session = session
         self._due_dates = _InMemoryCycleDueDates(days)
-        working = UnitCalendar(areas_or_nation)
+        unit_calendar = UnitCalendar(areas_or_nation)
         self._functions: dict[str, Callable[..., Any]] = {
-            engine.ADD_WORKING_DAYS: partial(working.add, session),
-            engine.WORKING_DAYS_BETWEEN: partial(working.between, session),
+            engine.ADD_WORKING_DAYS: partial(unit_calendar.add, session),
+            engine.WORKING_DAYS_BETWEEN: partial(unit_calendar.between, session),
         }
-        assumed = CycleKind.ACTION_PLAN if "ranking" in days else CycleKind.NEW_PLAN
-        code, kind = (cycle.code, cycle.kind) if cycle else ("", str(assumed))
+        # Without a cycle, infer its kind: only annual action plans have a step that ranks projects.
+        assumed_kind = CycleKind.ACTION_PLAN if "ranking" in days else CycleKind.NEW_PLAN
+        code, kind = (cycle.code, cycle.kind) if cycle else ("", str(assumed_kind))
         self.variables: dict[str, object] = {"unit": unit}
         if days:
             self.variables |= {"cycle": code, "kind": kind, "plan_key": plan_key(code, unit)}
@@ -121,7 +129,11 @@ class ScheduleContext:
         return min(days, -1) if day > limit else days
 
     def track(self, expression: Expression, target: str = "") -> None:
-        """Note whether an expression carries the unit into the variable `target`, or else into the schedule."""
+        """Record whether an expression depends on the unit.
+
+        If it does, the variable `target` that receives its value depends on the unit too. Without a target, the
+        schedule does.
+        """
         if expression.is_feel and any(name in expression.text for name in self._unit_variables):
             if target:
                 self._unit_variables.add(target)

@@ -1,4 +1,8 @@
-"""The forward and backward passes of the critical path method, on calendar dates."""
+"""The forward and backward passes of the critical path method, on calendar dates.
+
+A node is a step of a process. It starts when all its predecessors (`after`) have ended, or when the first of its
+`racing` predecessors has. Deadlines come from the calendar of the planning cycle, which sets a date for each main step.
+"""
 
 from __future__ import annotations
 
@@ -42,11 +46,12 @@ class Timing:
         self.observed = observed
         self.start: dict[ScheduleNode, dt.date] = {}
         self.end: dict[ScheduleNode, dt.date] = {}
+        # The predecessors that each node actually waits for.
         self.awaited: dict[ScheduleNode, list[ScheduleNode]] = {}
         for node in nodes:
             racing = [predecessor for predecessor in node.racing if self.undated_step(predecessor) is None]
-            first = min((self.end[predecessor] for predecessor in racing), default=None)
-            self.awaited[node] = [predecessor for predecessor in racing if self.end[predecessor] == first] or list(
+            first_end = min((self.end[predecessor] for predecessor in racing), default=None)
+            self.awaited[node] = [predecessor for predecessor in racing if self.end[predecessor] == first_end] or list(
                 node.after
             )
             start = self.start[node] = max(
@@ -112,6 +117,7 @@ class Timing:
         days = 8
         while days < HORIZON.days and not fits(days):
             days *= 2
+        # Find the smallest number of days for which `fits` is true.
         start = end - dt.timedelta(bisect_left(range(days), 1, key=fits))
         if self.context.start - start > HORIZON:
             raise NotCalculable(NoScheduleReason.TOO_LARGE, node.name)

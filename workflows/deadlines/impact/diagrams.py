@@ -1,4 +1,4 @@
-"""Finds the diagrams that a schedule consists of."""
+"""Finds the process diagrams from which a schedule is forecast."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def definitions(read: UnitOfWork, process_id: str | None = None) -> Iterator[Pro
 
 
 class Library:
-    """The versions in force, except where `replaced` gives another diagram."""
+    """Looks up and caches the current version of each process, except where `replaced` gives another diagram."""
 
     def __init__(self, read: UnitOfWork, replaced: Mapping[str, Process | None] | None = None) -> None:
         self._read = read

@@ -40,6 +40,7 @@ class ImpactDiagram:
         }
         for source, target in link_targets(process).items():
             self._flows[source].append(SequenceFlow("", source, target))
+        # In a built-in process, the conditional flows are the exceptions. These are their sources and conditions.
         self._exceptions = {(source, condition) for source, _target, condition in flows_of(process.id) if condition}
         writers = Counter(name for element in process.elements.values() for name in results_of(element))
         self.ambiguous = {name for name, count in writers.items() if count > 1}
@@ -111,6 +112,7 @@ class ImpactDiagram:
         return [flow.target for flow in self._flows[key]]
 
     def _is_exception(self, flow: SequenceFlow) -> bool:
+        """Return whether a flow's condition marks an exception, such as a return or rejection."""
         text = " ".join(flow.condition.text.split()) if flow.condition else ""
         return (flow.source, text) in self._exceptions or _REFUSAL.fullmatch(text) is not None
 
@@ -124,6 +126,8 @@ class ImpactDiagram:
         return not self._can_end(flow.target, set(walk_from([flow.source], lambda key: [previous.get(key, "")])))
 
     def _can_end(self, start: str, avoided: set[str]) -> bool:
+        """Return whether a path leads from `start` to an end without passing through the `avoided` elements."""
+
         def following(key: str) -> list[str]:
             return [] if key in avoided else self._targets(key)
 

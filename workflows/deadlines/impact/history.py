@@ -1,4 +1,8 @@
-"""Selects the observed durations that a schedule uses."""
+"""Selects the observed task durations with which a schedule is forecast.
+
+The forecast's `Basis` says whether a task lasts until its due date, or as long as the median or 90th percentile of its
+past completions ("cases"). A `Spread` holds these statistics, and a `Sight` says which plans the user may see.
+"""
 
 from __future__ import annotations
 

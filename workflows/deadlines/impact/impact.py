@@ -1,6 +1,9 @@
-"""Compares the schedule of a draft with that of the versions in force.
+"""Shows how an edited process diagram (a draft) would change the dates of plans.
 
-A schedule consists of steps, milestones and critical paths, which come from the dates of a network's nodes.
+The diagrams are unfolded into a network of nodes, with and without the draft, and the critical path method gives each
+node its dates. A milestone is a statutory step with a deadline in the calendar of the planning cycle. A basis is the
+source of the task durations: their due dates, or the times observed in the past. `ORDER` lists the IDs of the built-in
+processes that are shipped with the application.
 """
 
 from __future__ import annotations
@@ -160,6 +163,7 @@ class _Calculation:
         return [NATIONAL, *custom_partners] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else custom_partners
 
     def _context(self, root: str) -> ScheduleContext:
+        """Return the start date and calendar for a process. Without an issued cycle, a proposed calendar is used."""
         session = self._read.session
         start = day_of(self._read.now)
         cycle = self._cycle
@@ -179,6 +183,7 @@ class _Calculation:
     def _network(
         self, root: str, library: Library, context: ScheduleContext
     ) -> tuple[list[ScheduleNode], ScheduleNode]:
+        """Return the nodes of a process and of those that send it messages, and the node at which it ends."""
         network = Network(library, context)
         process = library.get(root)
         if process is None:
@@ -192,9 +197,9 @@ class _Calculation:
         return network.connected(), last
 
     def _targets(self, root: str, context: ScheduleContext) -> dict[str, dt.date]:
-        """Return the cycle dates that leave too little time for the shipped steps after them, moved earlier.
+        """Return earlier dates for the cycle's steps that leave too little time for the built-in steps after them.
 
-        Only the shipped process moves dates. Otherwise, any added step would silently shorten the work before it.
+        Only the built-in process moves dates. Otherwise, any added step would silently shorten the work before it.
         """
         if root not in {PROVINCE, CLUSTER, CYCLE, ACTION_PLAN, ACTION_CYCLE}:
             return {}
@@ -208,20 +213,20 @@ class _Calculation:
     def _compare(self, root: str) -> ProcessImpact:
         context = self._context(root)
         targets = self._targets(root, context)
-        new, new_end = self._network(root, self._after, context)
-        old: Sequence[ScheduleNode] = ()
+        new_nodes, new_end = self._network(root, self._after, context)
+        old_nodes: Sequence[ScheduleNode] = ()
         old_end: ScheduleNode | None = None
         with suppress(NotCalculable):
-            old, old_end = self._network(root, self._before, context)
+            old_nodes, old_end = self._network(root, self._before, context)
         comparisons = []
         for basis in Basis:
-            observed = self._history.durations([*old, *new], basis)
+            observed = self._history.durations([*old_nodes, *new_nodes], basis)
             if basis is not Basis.DUE and not observed:
                 continue
             before = None
             with suppress(NotCalculable):
-                before = schedule_of(Timing(old, context, targets, observed), old_end) if old_end else None
-            after = schedule_of(Timing(new, context, targets, self._still_valid(observed)), new_end)
+                before = schedule_of(Timing(old_nodes, context, targets, observed), old_end) if old_end else None
+            after = schedule_of(Timing(new_nodes, context, targets, self._still_valid(observed)), new_end)
             cases = self._history.fewest_cases(observed)
             comparisons.append(ScheduleComparison(basis, before, after, _milestone_changes(before, after), cases))
         process = self._after.get(root)
@@ -236,7 +241,7 @@ class _Calculation:
         return {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
 
     def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
-        """Return whether a task's history still applies. It says nothing about a due date that the draft changes."""
+        """Return whether the draft keeps a task's due date rule. Otherwise, its past durations no longer apply."""
         rules = set()
         for process in (self._before.get(process_id), self._after.get(process_id)):
             element = process.elements.get(element_id) if process else None
@@ -271,9 +276,11 @@ def schedule_of(timing: Timing, last: ScheduleNode) -> Schedule:
 
 
 def _steps(timing: Timing) -> Iterator[tuple[ScheduleNode, StepDates]]:
+    """Yield the dates of each task or wait, except those cancelled before they start and timers that never fire."""
     context = timing.context
     between = timing.context.days_off.between
     limits = timing.limits(context.deadlines, {} if timing.observed else context.deadlines)
+    # A step without a date, on a branch that nothing waits for, stays open until the branches join.
     open_until = {
         timing.undated_step(branch): timing.end[node]
         for node in timing.nodes
@@ -310,8 +317,8 @@ def _milestones(timing: Timing, steps: Mapping[ScheduleNode, StepDates]) -> Iter
         earliest = timing.end[last]
         at_risk = False
         if last not in missed:  # The time for which the milestone's own task waits for its date is free for other work.
-            prompt = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
-            earliest = max(prompt.end[node] for node in nodes)
+            without_waiting = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
+            earliest = max(without_waiting.end[node] for node in nodes)
             at_risk = any(node in missed for node in walk_from(nodes, timing.awaited.__getitem__))
         slack = context.slack(earliest, deadline)
         path = _critical_path(timing, last, steps)
@@ -321,6 +328,7 @@ def _milestones(timing: Timing, steps: Mapping[ScheduleNode, StepDates]) -> Iter
 
 
 def _critical_path(timing: Timing, last: ScheduleNode, steps: Mapping[ScheduleNode, StepDates]) -> CriticalPath:
+    """Follow the decisive predecessors back from `last`, and collect the elements and flows to highlight."""
     chain = [last]
     while awaited := timing.awaited[chain[-1]]:
         # Of two branches that end on the same day, the one with more steps explains more.
@@ -328,21 +336,21 @@ def _critical_path(timing: Timing, last: ScheduleNode, steps: Mapping[ScheduleNo
         tied = [node for node in awaited if timing.end[node] == day]
         chain.append(tied[0] if len(tied) == 1 else max(tied, key=lambda node: len(list(node.ancestors()))))
     chain.reverse()
-    drawn = dict.fromkeys(chain)
+    highlighted = dict.fromkeys(chain)
     for node in chain:  # A notice period has no flows, so the diagram shows those between invitation and meeting.
         if any(predecessor.source is DurationSource.NOTICE for predecessor in node.after):
-            between = next(iter(node.after))
-            while between not in drawn and between.after:
-                drawn[between] = None
-                between = next(iter(between.after))
+            intermediate = next(iter(node.after))
+            while intermediate not in highlighted and intermediate.after:
+                highlighted[intermediate] = None
+                intermediate = next(iter(intermediate.after))
     flows = (
         (node.process_id, flow)
-        for node in drawn
+        for node in highlighted
         for predecessor, flow in node.after.items()
-        if flow and predecessor in drawn
+        if flow and predecessor in highlighted
     )
     return CriticalPath(
         steps=tuple(steps[node] for node in chain if node in steps),
-        elements=tuple(dict.fromkeys(node.key for node in drawn if node.element)),
+        elements=tuple(dict.fromkeys(node.key for node in highlighted if node.element)),
         flows=tuple(dict.fromkeys(flows)),
     )

@@ -1,4 +1,8 @@
-"""Unfolds diagrams into one precedence network without loops: subprocesses, calls and messages become plain edges."""
+"""Unfolds BPMN diagrams into one precedence network without loops, for the critical path method.
+
+Subprocesses, calls and messages become plain edges. Only the expected path is followed, on which nothing is returned or
+rejected. A node's `after` maps each predecessor to the ID of the connecting sequence flow, or to "" if there is none.
+"""
 
 from __future__ import annotations
 
@@ -43,6 +47,7 @@ class Network:
         self._library = library
         self._context = context
         self._nodes: list[ScheduleNode] = []
+        # The event subprocesses, each with the message that starts it.
         self._listeners: list[tuple[str, _Scope]] = []
         self._diagrams: dict[int, ImpactDiagram] = {}  # by the identity of the process, which the diagram keeps alive
 
@@ -68,6 +73,7 @@ class Network:
             for sender in self._nodes:
                 if sender.sends == receiver.receives and receiver not in sender.ancestors():
                     receiver.after[sender] = ""
+                    # The sender now decides the date, so the wait has no duration of its own.
                     receiver.source = None
         return list(TopologicalSorter({node: node.after for node in self._nodes}).static_order())
 
@@ -85,20 +91,21 @@ class Network:
     def _unfold(self, scope: _Scope, entry: ScheduleNode) -> ScheduleNode:
         """Add the expected path through a scope, and return the node at which the scope ends."""
         diagram = scope.diagram
-        first = len(self._nodes)
+        first_index = len(self._nodes)
         owner = diagram.process.elements.get(scope.id)
         one_by_one = owner is not None and owner.ad_hoc is not None and owner.ad_hoc.sequential
-        arriving: dict[str, dict[ScheduleNode, str]] = {}
-        choices: dict[str, set[str]] = {}  # the flows of open choices without which an element is not reached
+        predecessors: dict[str, dict[ScheduleNode, str]] = {}
+        # For each element, the flows that undecided gateways must take for it to be reached.
+        choices: dict[str, set[str]] = {}
         ends: dict[ScheduleNode, str] = {}
         terminating: list[ScheduleNode] = []
         last = entry
         for element, variables, flows in self._path(scope):
             position = scope.position if scope.position and scope.position[0][1] == element.id else ()
-            after = arriving.get(element.id, {}) | ({last: ""} if one_by_one else {})
+            after = predecessors.get(element.id, {}) | ({last: ""} if one_by_one else {})
             last = self._element(replace(scope, variables=variables, position=position), element, after or {entry: ""})
             for flow in flows:
-                arriving.setdefault(flow.target, {})[last] = flow.id
+                predecessors.setdefault(flow.target, {})[last] = flow.id
                 chosen = {flow.id} if len(flows) > 1 and diagram.is_choice(element) else set()
                 chosen |= choices.get(element.id, set())
                 choices[flow.target] = choices.get(flow.target, chosen) & chosen
@@ -110,7 +117,7 @@ class Network:
             for start in diagram.children(handler.id):
                 if start.kind is ElementKind.START_EVENT and (message := messages_of(start)[1]):
                     self._listeners.append((message, replace(scope, id=handler.id, position=())))
-        return self._race(self._node(scope, None, ends or {entry: ""}), terminating, first)
+        return self._race(self._node(scope, None, ends or {entry: ""}), terminating, first_index)
 
     def _path(self, scope: _Scope) -> list[tuple[Element, Variables, list[SequenceFlow]]]:
         """Return a scope's expected elements in order, each with its known variables and forward flows."""
@@ -127,6 +134,7 @@ class Network:
                 element = diagram.process.elements[key]
                 known = self._assign(variables, results_of(element), diagram.ambiguous)
                 flows = self._followed(replace(scope, variables=known), element)
+                # Drop the flows that loop back to an element that is still being visited.
                 flows = [
                     flow
                     for flow in flows
@@ -143,10 +151,10 @@ class Network:
 
     def _element(self, scope: _Scope, element: Element, after: dict[ScheduleNode, str]) -> ScheduleNode:
         """Add an element with its repetitions and timeouts, and return its last node."""
-        first = len(self._nodes)
+        first_index = len(self._nodes)
         entry = last = self._node(scope, element, after)
-        for item in self._items(scope, element):
-            last = self._add_single_pass(replace(scope, variables={**scope.variables, **item}), element, last)
+        for pass_variables in self._items(scope, element):
+            last = self._add_single_pass(replace(scope, variables={**scope.variables, **pass_variables}), element, last)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             return last
         gateways = [
@@ -156,7 +164,7 @@ class Network:
         if not timers:
             return last
         racing = [last, *(self._add_single_pass(replace(scope, position=()), timer, entry) for timer in timers)]
-        return self._race(self._node(scope, None, dict.fromkeys(racing, "")), racing, first)
+        return self._race(self._node(scope, None, dict.fromkeys(racing, "")), racing, first_index)
 
     def _race(self, end: ScheduleNode, racing: list[ScheduleNode], first: int) -> ScheduleNode:
         """Let the first of `racing` end a part of the network, and cancel the nodes from index `first` on."""
@@ -227,6 +235,7 @@ class Network:
         return _Scope(diagram, key, variables, position, (*scope.outer, element_key))
 
     def _constant(self, scope: _Scope, expression: Expression) -> object:
+        """Evaluate an expression in advance. Built-in processes (`ORDER`) assume their service tasks' usual results."""
         self._context.track(expression)
         expected = self._context.expected if scope.diagram.process.id in ORDER else {}
         return self._context.constant(expression, {**scope.variables, **expected})

@@ -1,4 +1,4 @@
-"""The nodes of a precedence network, and how long each one takes."""
+"""The nodes from which a process's schedule is forecast, and how long each one takes."""
 
 from __future__ import annotations
 
@@ -31,12 +31,15 @@ class ScheduleNode:
     cancelled_by: list[ScheduleNode] = field(default_factory=list, repr=False)
     ends_with: ScheduleNode | None = field(default=None, repr=False)  # a later node until which the task stays open
     source: DurationSource | None = None  # None for a node that takes no time and is not listed.
+    # Returns the due date for a given start date.
     due: Callable[[dt.date], dt.date | None] = lambda _start: None
     is_fixed: bool = False  # `due` does not depend on the start
     cycle_step: str = ""  # the step of the cycle's calendar on whose date it is due
+    # The step of the cycle's calendar that this node fulfils, if any.
     milestone: str = ""
     sends: str = ""
     receives: str = ""
+    # Whether a running instance is waiting at this node now.
     is_open: bool = False
 
     @property
@@ -76,8 +79,10 @@ def set_duration(node: ScheduleNode, element: Element, variables: Variables, con
         node.source = DurationSource.UNKNOWN
         rule = element.user_task.due_date if element.user_task else None
         if rule is None and node.key == AWAITS_RESULT and not node.is_open:
+            # The wait for the national review lasts until the cycle's date for notifying its result.
             rule = Expression(f"{CYCLE_DUE}notification", is_feel=False)
     elif work_of(element) == READS_CUT_OFF:
+        # A cluster waits for its member provinces until the cut-off date for their input.
         rule = Expression(f"{CYCLE_DUE}cluster_inputs", is_feel=False)
     elif rule or node.receives or element.call:
         node.source = DurationSource.UNKNOWN

@@ -1,4 +1,8 @@
-"""The results of the schedule calculation. All day counts are working days."""
+"""The results of forecasting the schedule of a process. All day counts are working days.
+
+A draft is an edited process diagram, whose schedule is compared with that of the version in force. A milestone is a
+statutory step with a deadline in the calendar of the planning cycle.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +14,7 @@ from enum import StrEnum
 class Basis(StrEnum):
     """Where the durations of a schedule come from."""
 
+    # Each task lasts until its due date. The other two bases use past durations.
     DUE = "due"
     MEDIAN = "median"
     P90 = "p90"
@@ -187,4 +192,5 @@ class PastPace:
 
     latest: dt.date
     days: int | None  # None if the step has no history
+    # The number of completed tasks behind the median.
     cases: int

@@ -1,4 +1,8 @@
-"""The latest safe dates of running plans, each on the process version that the plan runs on."""
+"""The latest safe dates of running plans, each on the process version that the plan runs on.
+
+A task's latest safe date is the last working day on which it can end without making the plan miss a date in the
+calendar of its planning cycle. It comes from the backward pass of the critical path method.
+"""
 
 from __future__ import annotations
 
@@ -84,6 +88,7 @@ def _plan_dates(read: UnitOfWork, plan_key: str, history: DurationHistory) -> li
     for wait in waits:
         for date in plans.dates_from(*wait):
             existing = dates_by_step.setdefault((date.process_id, date.element_id), date)
+            # Prefer the open occurrence of a step, and then the earlier date.
             if (not date.is_open, date.latest) < (not existing.is_open, existing.latest):
                 dates_by_step[date.process_id, date.element_id] = date
     return sorted(dates_by_step.values(), key=lambda date: (date.latest, not date.is_open))
@@ -178,13 +183,14 @@ class _RunningPlans:
         days = dict(self._calendars.of(cycle.id, unit))
         resubmission_due = self._returns.get(key)
         if resubmission_due:
+            # A plan that was returned for changes has one new deadline. True marks a date as set by an order.
             days |= {step: (resubmission_due, True) for step in days if step not in UNAFFECTED_BY_RETURN}
         is_resubmission = plan is not None and plan.submitted_at is not None
         calendar = read_calendar(session, areas_of(session, unit))
-        place = tuple((id(process), element) for process, element in position)
+        position_key = tuple((id(process), element) for process, element in position)
         meeting = self._meeting_day(instance_id, position[-1][0].elements[element_id])
         situation = (
-            place,
+            position_key,
             cycle.id,
             tuple(days.items()),
             calendar.non_working_days,
@@ -198,18 +204,19 @@ class _RunningPlans:
         def calculate() -> _Calculation:
             context = ScheduleContext(session, unit, self._today, days, cycle, by_letter=False)
             milestones = context.deadlines
-            ahead = {step: date for step, date in milestones.items() if date >= self._today}
+            future_dates = {step: date for step, date in milestones.items() if date >= self._today}
             if is_resubmission:  # The plan has already met or missed the dates on its way to the first submission.
                 binding = UNAFFECTED_BY_RETURN | (
-                    {"submission"} if resubmission_due or "submission" in ahead else set()
+                    {"submission"} if resubmission_due or "submission" in future_dates else set()
                 )
                 milestones = {step: date for step, date in milestones.items() if step in binding}
-                ahead = {}
+                future_dates = {}
             if meeting:  # The invitation already names the day, so the notice period counts back from that.
                 milestones = milestones | {"consultation": min(meeting, milestones.get("consultation", meeting))}
-            dates = self._calculate(position, context, milestones, ahead)
+            dates = self._calculate(position, context, milestones, future_dates)
             return _Calculation(dates, context.depends_on_unit, (position, calendar))
 
+        # The cache serves only read-only transactions, and its key does not cover observed durations.
         if self._history.is_used or not is_reading(session):
             calculation = calculate()
         else:

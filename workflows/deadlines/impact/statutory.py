@@ -15,6 +15,7 @@ CLUSTER_INPUT: Final = "cluster-input"
 EXCEPTIONAL_MESSAGES: Final = frozenset({"cluster-addendum", "review-intake"})
 """Messages about late arrivals. The expected path does not wait for them."""
 
+# The types of two service tasks.
 SENDS_INVITATION: Final = "consultation.invite"
 READS_CUT_OFF: Final = "cluster.read_cut_off"
 AWAITS_RESULT: Final = ("external-review", "record_letter")
@@ -61,7 +62,11 @@ def is_meeting(element: Element) -> bool:
 
 
 def expected_results(*, by_letter: bool) -> dict[str, object]:
-    """Return the results of the shipped service tasks on the expected path, where default flows leave it."""
+    """Return the service task results that keep a built-in process on its usual path.
+
+    They are needed where a gateway's default flow leaves that path. `by_letter` means that the national review takes
+    place outside this installation, by official letter.
+    """
     return {
         "by_letter": by_letter,
         "arrival": {"recorders": "office" if by_letter else None, "settled": False, "objection": False},

@@ -126,6 +126,7 @@ class _DeadlineTotals:
     late: int
     arrived_overdue: int
     due: dt.datetime
+    # The earliest moment from which a delay counts: a due date, or the arrival of a task after it.
     since: dt.datetime
     own_due: dt.datetime | None  # The earliest due date among the tasks that arrived in time.
 

@@ -1,4 +1,8 @@
-"""Records the cause of a delay and superiors' remarks on it, and counts the late steps by cause."""
+"""Records the cause of a delay and superiors' remarks on it, and counts the late steps by cause.
+
+`extent` holds the provinces and other units that the user may see. In the tables, `clock_id` is the deadline's ID and
+`capacity` is the position in which the user acted.
+"""
 
 from __future__ import annotations
 

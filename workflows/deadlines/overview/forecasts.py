@@ -1,4 +1,8 @@
-"""Forecasts when open steps and whole plans will end, from past durations."""
+"""Forecasts when open steps and whole plans will end, from past durations.
+
+A plan is stored as a `Document`, and its level says whether it belongs to a province or a cluster of provinces. A step
+is one task, and a stage is a group of steps, such as the consultation.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,7 @@ _SIDE_STAGE: Final = "cluster_inputs"
 
 _STEP: Final = PlanStep.__table__.c
 _DOCUMENT: Final = Document.__table__.c
-# Work done before adoption is entered at once, so its steps and its plan say nothing about durations.
+# Work done before an office adopted this application is entered all at once, so it says nothing about durations.
 _EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION)
 _BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _STEP.paper_id).exists()
 _OF_LEVEL: Final = (

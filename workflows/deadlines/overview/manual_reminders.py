@@ -1,4 +1,8 @@
-"""Sends manual reminders about a deadline, at most one a day, and records them in its history."""
+"""Sends manual reminders about a deadline, at most one a day, and records them in its history.
+
+`extent` holds the units that the user may see. In stored names, `clock` is the deadline, `capacity` is the position in
+which the user acted, and `told` maps each notified person to their role as a recipient (`part`).
+"""
 
 from __future__ import annotations
 
@@ -97,7 +101,7 @@ def _recipient_facts(recipient: EscalationRecipient) -> dict[str, object]:
 
 
 def _facts(work_item: WorkItem) -> dict[str, object]:
-    """Return the facts that every message about a due date has (`MessageKind`)."""
+    """Return the values from which the text of a notification about a due date is rendered."""
     late = work_item.lateness is Lateness.LATE
     return {
         "clock": work_item.clock_id,
@@ -108,6 +112,7 @@ def _facts(work_item: WorkItem) -> dict[str, object]:
         "business_key": work_item.business_key,
         "unit": work_item.unit,
         "due": work_item.due.isoformat(),
+        # The escalation level, which is the distance from the due date in working days.
         "rung": work_item.working_days if late else -work_item.working_days,
         "working_days_late": work_item.working_days if late else 0,
         "working_days_left": 0 if late else work_item.working_days,

@@ -17,10 +17,12 @@ class DelayCause(Base):
 
     __tablename__ = "deadline_cause"
 
+    # The ID of the deadline.
     clock_id: Mapped[int] = mapped_column(BIG, ForeignKey("clock_clock.id"), primary_key=True, autoincrement=False)
     cause: Mapped[Txt] = mapped_column(index=True)  # Indexed for filtering and counting by cause.
     note: Mapped[Txt]
     actor: Mapped[Txt]
+    # The position in which the actor worked.
     capacity: Mapped[Txt]
     at: Mapped[Moment]
 

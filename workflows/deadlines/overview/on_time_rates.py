@@ -67,7 +67,7 @@ def on_time_rates(
 
     A deadline belongs to the month of its current due date, so an extended one counts in the later month. An overdue
     open step counts as not met. Future, paused and cancelled deadlines are excluded, as are those that had passed
-    before their task arrived, and work done before adoption.
+    before their task arrived, and work done before the office adopted this application.
     """
     month_starts = [_month_start(month) for month in months]
     is_counted = ~ARRIVED_OVERDUE & _COUNTS_FOR_RATE

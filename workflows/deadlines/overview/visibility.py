@@ -1,4 +1,8 @@
-"""Determines the units whose deadlines a user may see, ordered by region and cluster."""
+"""Determines the units whose deadlines a user may see, ordered by region and cluster.
+
+A unit is any area or office, and a place is a unit with its own row on the deadline board. A `Sight` describes what a
+user may see: `home` is their own unit, and `upward` lets a province see its cluster.
+"""
 
 from __future__ import annotations
 
@@ -62,7 +66,7 @@ class Extent:
         return condition
 
     def cut(self, *, region: str = "", cluster: str = "", unit: str = "") -> Extent:
-        """Narrow the extent to a region, a cluster or one place. Empty arguments are ignored."""
+        """Narrow the places to a region, a cluster or one unit. Empty arguments are ignored."""
         if not (region or cluster or unit):
             return self
         places = tuple(
@@ -88,6 +92,7 @@ def extent_of(session: Session, visibility: Sight, at: dt.datetime) -> Extent:
     unlike the plans of a cycle, which keep the grouping of their year.
     """
     country = tuple(_all_places(session, at))
+    # This installation serves only a part of the country.
     if (served := served_units(session, at)) is not None:
         # Work that was opened before the scope changed stays on the board until it is done.
         working = session.scalars(select(TaskDeadline.unit).where(RUNNING).distinct())

@@ -44,6 +44,7 @@ class WorklistFilter:
 class WorkItem:
     """An open step with a running deadline."""
 
+    # The ID of the deadline.
     clock_id: int
     task_id: str
     instance_id: str
@@ -88,7 +89,7 @@ def worklist(
     size: int = PAGE,
     skip: int = 0,
 ) -> WorkPage:
-    """Return a page of the open steps of an extent, the earliest due date first. Page 1 starts after `skip` steps."""
+    """Return a page of the visible units' open steps, earliest due date first. Page 1 starts after `skip` steps."""
     page = max(1, min(page, MAX_PAGES))
     conditions: list[ColumnElement[bool] | TextClause] = [
         RUNNING,
@@ -113,7 +114,7 @@ def worklist(
 def find_item(
     session: Session, extent: Extent, deadline_id: int, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
 ) -> WorkItem | None:
-    """Return one open step, or None if its deadline is not running or is outside the extent."""
+    """Return one open step, or None if its deadline is not running or its unit is not visible."""
     row = (
         session.connection()
         .execute(_select_deadlines(RUNNING, _DEADLINE.id == deadline_id, extent.counts(session, _DEADLINE.unit)))

@@ -72,37 +72,40 @@ def find_new_holidays(
         return NewHolidays((), at)
     within = Holiday.date.between(min(days)[0], max(days)[0])
     before = in_force(Holiday, revision - 1) if revision is not None else (Holiday.withdrawn_in.is_(None),)
+    # A row with `until` is a placeholder for a holiday whose date has not been announced.
     rows = session.execute(select(Holiday.date, Holiday.area).where(within, Holiday.until.is_(None), *before))
     existing = {(row.date, row.area) for row in rows}
     return NewHolidays({day for day, _area in days - existing}, at, existing)
 
 
-def count_affected_deadlines(session: Session, closing: NewHolidays) -> int:
+def count_affected_deadlines(session: Session, new_holidays: NewHolidays) -> int:
     """Return the number of running deadlines that have to be checked after a calendar change."""
     return (
-        session.scalar(select(func.count()).select_from(TaskDeadline).where(_RUNNING, _may_be_affected(closing))) or 0
+        session.scalar(select(func.count()).select_from(TaskDeadline).where(_RUNNING, _may_be_affected(new_holidays)))
+        or 0
     )
 
 
 def read_affected_deadlines(
-    session: Session, closing: NewHolidays, *, after: int, limit: int, since: dt.datetime | None = None
+    session: Session, new_holidays: NewHolidays, *, after: int, limit: int, since: dt.datetime | None = None
 ) -> Sequence[Row[Any]]:
     """Return the next batch of deadlines to check, by ID. `since` excludes those that started earlier."""
     query = (
         select(TaskDeadline.__table__)
-        .where(_RUNNING, _may_be_affected(closing), _DEADLINE.id > after)
+        .where(_RUNNING, _may_be_affected(new_holidays), _DEADLINE.id > after)
         .order_by(_DEADLINE.id)
         .limit(limit)
     )
     return session.execute(query if since is None else query.where(_DEADLINE.started_at >= since)).all()
 
 
-def _may_be_affected(closing: NewHolidays) -> ColumnElement[bool]:
-    if not closing.days:
+def _may_be_affected(new_holidays: NewHolidays) -> ColumnElement[bool]:
+    if not new_holidays.days:
         return and_(IS_OPEN_WITH_PERIOD)
-    first = end_of(min(closing.days) - dt.timedelta(days=1))
-    last = end_of(max(closing.days))
-    was_set = func.coalesce(_DEADLINE.laddered_since, _DEADLINE.started_at) <= closing.at
+    first = end_of(min(new_holidays.days) - dt.timedelta(days=1))
+    last = end_of(max(new_holidays.days))
+    # `laddered_since` is when the current due date took effect, if that was not at the start.
+    set_before_announcement = func.coalesce(_DEADLINE.laddered_since, _DEADLINE.started_at) <= new_holidays.at
     return or_(
         IS_OPEN_WITH_PERIOD,
         and_(
@@ -110,7 +113,7 @@ def _may_be_affected(closing: NewHolidays) -> ColumnElement[bool]:
             _DEADLINE.ended_at.is_(None),
             _DEADLINE.due > first,
             _DEADLINE.due <= last,
-            was_set,
+            set_before_announcement,
         ),
     )
 

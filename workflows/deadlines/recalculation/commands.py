@@ -46,6 +46,7 @@ def announce(uow: UnitOfWork, change: CalendarChange, *, note: str) -> DeadlineR
     if not note.strip():
         raise NoteRequired("Expected a reason for the change of the calendar, but there is none.")
     for holiday in change.add:
+        # Raises `UnknownUnit` for an unknown area.
         areas_of_code(holiday.area)
         if not FIRST_DAY <= holiday.date <= LAST_DAY or len(holiday.name) > MAX_NAME_LENGTH:
             raise HolidayRefused(

@@ -61,6 +61,7 @@ def _prepare_move_upsert(insert: type[postgresql.Insert | sqlite.Insert]) -> Pre
     It is an upsert because one recalculation may move a deadline again if announcements follow each other.
     """
     statement = insert(RecalculatedDeadline)
+    # The stored names of the recalculation's ID and the deadline's ID.
     key = ["recount_id", "clock_id"]
     return Prepared(statement.on_conflict_do_update(index_elements=key, set_={"due": statement.excluded.due}))
 
@@ -72,7 +73,10 @@ _RECORD_MOVE: Final = {
 
 
 class Recounting(TimedDuty):
-    """The scheduled job that carries out the pending recalculations of due dates."""
+    """The scheduled job that carries out the pending recalculations of due dates.
+
+    A recalculation records its progress in `upto`, the ID of the last deadline checked, and `seen`, their number.
+    """
 
     next_due = _EARLIEST
 
@@ -88,9 +92,11 @@ class Recounting(TimedDuty):
             return 0
         is_final_pass = recalculation.ended_at is not None
         since = recalculation.at - FINAL_PASS_DELAY if is_final_pass else None
-        closing = NewHolidays((), recalculation.at) if is_final_pass else _new_holidays_of(session, recalculation)
-        deadlines = read_affected_deadlines(session, closing, after=recalculation.upto, limit=BATCH, since=since)
-        calculator = DueDateCalculator(session, self._areas_of, lambda areas: read_calendar(session, areas), closing)
+        new_holidays = NewHolidays((), recalculation.at) if is_final_pass else _new_holidays_of(session, recalculation)
+        deadlines = read_affected_deadlines(session, new_holidays, after=recalculation.upto, limit=BATCH, since=since)
+        calculator = DueDateCalculator(
+            session, self._areas_of, lambda areas: read_calendar(session, areas), new_holidays
+        )
         moved = self._move(uow, recalculation, list(calculator.moved(deadlines)))
         resume_escalations(session, [deadline.id for deadline in deadlines if deadline.id not in moved], uow.now)
         recalculation.moved += len(moved)

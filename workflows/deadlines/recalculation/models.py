@@ -22,6 +22,7 @@ class DeadlineRecalculation(Base):
     revision_id: Mapped[Ref] = mapped_column(ForeignKey("cal_revision.id"), unique=True)
     at: Mapped[Moment]
     total: Mapped[int]  # The number of deadlines to check, as counted at the start.
+    # The number of deadlines checked so far.
     seen: Mapped[int]
     moved: Mapped[int]
     upto: Mapped[Ref]  # The ID of the last deadline checked. An interrupted job resumes after it.
@@ -35,6 +36,7 @@ class RecalculatedDeadline(Base):
     __tablename__ = "recount_clock"
 
     recount_id: Mapped[int] = mapped_column(BIG, ForeignKey("recount_run.id"), primary_key=True)
+    # The ID of the deadline.
     clock_id: Mapped[int] = mapped_column(BIG, ForeignKey("clock_clock.id"), primary_key=True)
     old_due: Mapped[Moment]
     due: Mapped[Moment]

@@ -1,4 +1,8 @@
-"""Notifies the owners of tasks that their due dates have moved, with one message per person and change."""
+"""Notifies the owners of tasks that their due dates have moved, with one message per person and change.
+
+A task's owner is its assignee, or else everybody who may claim it. In stored names, `clock` is a deadline and `recount`
+is a recalculation after a calendar change.
+"""
 
 from __future__ import annotations
 
@@ -114,6 +118,7 @@ def _notices(
                 "unit": deadline.unit,
                 "old_due": old_due.isoformat(),
                 "due": due.isoformat(),
+                # The role in which the person receives the message.
                 "as": str(recipient.part),
                 "group": recipient.group,
                 "assignee": deadline.assignee,

@@ -34,17 +34,17 @@ class RecalculationPreview:
 
 def preview(session: Session, change: CalendarChange, *, areas_of: AreasOf, now: dt.datetime) -> RecalculationPreview:
     """Recalculate all open due dates under the changed calendar, without writing anything."""
-    closing = find_new_holidays(session, change.closes, now)
-    calculator = DueDateCalculator(session, areas_of, CalendarPreview(session, change).calendar_of, closing)
+    new_holidays = find_new_holidays(session, change.closes, now)
+    calculator = DueDateCalculator(session, areas_of, CalendarPreview(session, change).calendar_of, new_holidays)
     moved: list[MovedDeadline] = []
-    looked_at = after = 0
-    while deadlines := read_affected_deadlines(session, closing, after=after, limit=_BATCH_SIZE):
-        after = deadlines[-1].id
-        looked_at += len(deadlines)
+    checked_count = last_id = 0
+    while deadlines := read_affected_deadlines(session, new_holidays, after=last_id, limit=_BATCH_SIZE):
+        last_id = deadlines[-1].id
+        checked_count += len(deadlines)
         moved.extend(calculator.moved(deadlines))
     moved.sort(key=lambda deadline: (deadline.due, deadline.unit, deadline.deadline_id))
     return RecalculationPreview(
-        looked_at=looked_at,
+        looked_at=checked_count,
         moved=tuple(moved),
         units=count_moved_by_unit(moved),
         late_before=sum(deadline.old_due < now for deadline in moved),

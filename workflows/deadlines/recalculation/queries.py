@@ -1,4 +1,8 @@
-"""Reads the progress of a recalculation and the due dates that it moved."""
+"""Reads the progress of a recalculation and the due dates that it moved.
+
+Open due dates are recalculated after each change (revision) of the holiday calendar. The column `recount_id` refers to
+the recalculation, and `clock_id` to the deadline.
+"""
 
 from __future__ import annotations
 

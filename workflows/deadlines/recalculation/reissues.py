@@ -14,7 +14,8 @@ from workflows.plans.schedule.rescheduling import ReissuedDate
 def follow_reissued_date(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:
     """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
     order = reissued.order
-    # This includes the tasks whose date stays, because it now comes from the order.
+    # `following` holds all tasks that are due at some distance from the step's date. Those whose due date stays are
+    # included, because it now comes from the order.
     store_calculations(session, ((task.task_id, task.distance, reissued.day) for task in reissued.following))
     notify_rescheduled_owners(
         session,

@@ -1,4 +1,8 @@
-"""The year, month and area that titles, sheet names and group headings state for the holidays below them."""
+"""The year, month and area that titles, sheet names and group headings state for the holidays below them.
+
+The holiday importer uses them to complete rows that give only a day. Each assumption goes through the `Interpreter`:
+`decide` records it, `ask` also puts a question to the user, and both return the user's correction if there is one.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +32,11 @@ from workflows.imports.readers.values.years import read_typed_year, split_years
 
 _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
+# The date or number of the announcement itself, which must not be read as a holiday's date.
 _ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
+# A name after the Thai word for "province" or "region".
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
-# The area is qualified, so it is inexact.
+# "Except", "border", "upper" or "lower": the title means only a part of the area that it names.
 _LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")
 _FILLER_PATTERN: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
 _MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
@@ -80,6 +86,7 @@ class HolidayTableContext:
     def is_heading(self, text: str) -> bool:
         """Return whether a text alone in its row states the period or the area of the rows below it."""
         text = _ISSUED.sub("", canonical(text))
+        # A text that begins with "substitute holiday" is a holiday's name, not a heading.
         is_stated = is_title(text) and not text.startswith("วันหยุดชดเชย") and (_years(text) or self._areas(text))
         return bool(is_period(text) or self._area_of(text) or is_stated)
 
@@ -108,6 +115,7 @@ class HolidayTableContext:
                 return text
             self._month = number
         if (english := _MONTH_AND_DAY.fullmatch(text)) and month_of(english[2]):
+            # Turn "April 13" into "13 April".
             text = english.expand(r"\1\3 \2")
         if is_day_only(text) and (context_month := self._month or self._period[1]):
             text = f"{text} {MONTHS[context_month - 1]}"

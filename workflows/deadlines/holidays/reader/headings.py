@@ -81,6 +81,7 @@ _HEADINGS_BY_FIELD: Final[Mapping[str, tuple[str, ...]]] = {
 }
 _WEEKDAYS: Final = re.compile(rf"\(?{WEEKDAY}(?: ?(?:[-–,]|ถึง|และ|to|and)? ?{WEEKDAY}){{0,6}}\)?")
 _FIELD_BY_HEADING: Final = {word: name for name, words in _HEADINGS_BY_FIELD.items() for word in words}
+# A "kind_tick" column is headed by a kind of holiday and holds check marks. A "sentence" holds both date and name.
 FIELDS: Final = (*_HEADINGS_BY_FIELD, "kind_tick", "sentence")
 
 
@@ -100,16 +101,18 @@ def tables_of(sheet: Sheet) -> list[SheetTable]:
     if tables or not sheet.rows:
         return [*map(with_inferred_columns, tables)]
     rows = [texts_of(sheet, row) for row in sheet.rows]
-    first = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
-    titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:first])]
-    sentences = (split_sentence(_with_placeholder_year(sentence_of(texts))) for texts in rows[first:])
+    title_count = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
+    titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:title_count])]
+    sentences = (split_sentence(_with_placeholder_year(sentence_of(texts))) for texts in rows[title_count:])
     is_text = not any(map(_has_date_cell, rows)) and any(sentences)
-    columns = [SheetColumn(0, "", "sentence")] if is_text else _guess_columns(replace(sheet, rows=sheet.rows[first:]))
-    return [SheetTable(sheet=sheet, columns=columns, rows=sheet.rows[first:], titles=titles)]
+    columns = (
+        [SheetColumn(0, "", "sentence")] if is_text else _guess_columns(replace(sheet, rows=sheet.rows[title_count:]))
+    )
+    return [SheetTable(sheet=sheet, columns=columns, rows=sheet.rows[title_count:], titles=titles)]
 
 
 def with_inferred_columns(table: SheetTable) -> SheetTable:
-    """Find the tick columns. Of several columns for one field, keep the one whose heading fits best."""
+    """Find the columns of check marks. Of several columns for one field, keep the one whose heading fits best."""
     rank = {word: index for index, word in enumerate(_FIELD_BY_HEADING)}
     columns = []
     used_fields = set[str | None]()
@@ -142,6 +145,7 @@ def texts_of(sheet: Sheet, row: SheetRow) -> list[str]:
 
 def sentence_of(texts: Sequence[str]) -> str:
     """Restore a line of text that was split into cells."""
+    # A list number such as "1." is not followed by a comma.
     return (
         f"{texts[0]} {', '.join(texts[1:])}"
         if texts[1:] and re.fullmatch(r"\(?\d+[.)]", texts[0])
@@ -163,6 +167,7 @@ def _has_date_cell(cells: Sequence[str]) -> bool:
         return True
     if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
         return False
+    # `split_sentence` returns a date and a name. A date cell has no name.
     return any(
         days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_with_placeholder_year, cells)
     )
@@ -196,6 +201,6 @@ def _guess_columns(sheet: Sheet) -> list[SheetColumn]:
                 (weekdays if _WEEKDAYS.fullmatch(text) else names)[index] += 1
     fields = {max(sorted(dates), key=dates.__getitem__, default=0): "date"}
     for field, counts in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
-        if free := sorted(counts.keys() - fields.keys()):
-            fields[max(free, key=counts.__getitem__)] = field
+        if unassigned_indexes := sorted(counts.keys() - fields.keys()):
+            fields[max(unassigned_indexes, key=counts.__getitem__)] = field
     return [SheetColumn(index, "", field) for index, field in sorted(fields.items())]

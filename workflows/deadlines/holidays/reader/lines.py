@@ -88,8 +88,9 @@ def lines_of_row(
 ) -> Iterator[HolidayLine]:
     """Yield a line for each day of a row in an area. The fields in `month_first` put the month first."""
     name = without_stray_quote(tidy(cells.get("name", "")))
-    is_stated = cells.get("kind", "").removeprefix("วันหยุด").removeprefix("ราชการ")
-    kind = kind_named(cells["kind"]) if is_stated else _infer_kind(name, area or NATION)
+    # A cell that says only "holiday" or "public holiday" states no kind.
+    stated_kind = cells.get("kind", "").removeprefix("วันหยุด").removeprefix("ราชการ")
+    kind = kind_named(cells["kind"]) if stated_kind else _infer_kind(name, area or NATION)
     if area is None or kind is None:
         yield HolidayLine(number, text, trouble=HolidayProblem.NO_AREA if area is None else HolidayProblem.NO_KIND)
         return
@@ -111,6 +112,7 @@ def lines_of_row(
 
 def _find_problem(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> HolidayProblem | None:
     """Return why a row that has dates and a name may not be a holiday."""
+    # Rows from an iCalendar file have an "entry" number, and their status already names the problem.
     if "entry" in cells:
         return next((trouble for trouble in HolidayProblem if trouble == cells.get("status")), None)
     if _CANCELLED.search(text.replace(cells.get("source", ""), "")):
@@ -137,7 +139,7 @@ def _time_of(text: str) -> dt.timedelta | None:
 
 
 def days_of(text: str, *, month_first: bool = False) -> list[Span]:
-    """Return the days that a date cell names."""
+    """Return the first and last day of each span of days that a date cell names."""
     if days := read_days(text, month_first=month_first):
         return days
     date_range = read_date_cell(text) if text.isdecimal() else None  # An Excel serial date, such as 46447.

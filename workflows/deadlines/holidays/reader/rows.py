@@ -1,4 +1,9 @@
-"""Reads the rows of one holiday table."""
+"""Reads the rows of one holiday table in an imported file.
+
+A table either has columns for the date and name, or one "sentence" column, which `split_sentence` splits into a date
+and a name. A table converted from iCalendar also has an "entry" column with the event's number. A "kind_tick" column is
+headed by a kind of holiday and holds check marks.
+"""
 
 from __future__ import annotations
 
@@ -32,11 +37,14 @@ from workflows.imports.readers.values.holiday_dates import (
 
 _DATES: Final = ("date", "end", "announced_on")
 _TOTAL: Final = re.compile(r"(?:รวม|ทั้งสิ้น|ทั้งหมด|total)", re.IGNORECASE)
+# "And", a bracket or a part of a royal title: such a row continues the long name in the row above.
 _REST_OF_NAME: Final = re.compile(r"และ|\(|พระบาท|สมเด็จ|มหา|บรม|พระบรม|พระวชิร")
 
 
 @dataclass(slots=True)
 class _Record:
+    """The cells of one holiday by field, which may have been joined from several rows."""
+
     row: SheetRow
     text: str
     cells: dict[str, str]
@@ -92,16 +100,16 @@ class HolidayReader:
 
     def _data_rows(self) -> Iterator[tuple[SheetRow, list[str]]]:
         """Yield the data rows with their texts, skipping notes and totals and applying group headings."""
-        is_signed = False
+        in_signature_block = False
         for row in self._table.rows:
             texts = texts_of(self._sheet, row)
             is_dated = any(map(names_day, texts))
-            is_signed = not is_dated and is_signature(texts, is_signed=is_signed)
+            in_signature_block = not is_dated and is_signature(texts, is_signed=in_signature_block)
             if "entry" in self._columns or (is_dated and self._cell(row, "date") and self._cell(row, "name")):
                 role = RowRole.DATA
             elif (
                 not texts
-                or is_signed
+                or in_signature_block
                 or self._is_note(texts)
                 or (texts == [self._cell(row, "number")] and is_running_number(texts[0]))
             ):
@@ -139,8 +147,8 @@ class HolidayReader:
 
     def _add_row(self, row: SheetRow, texts: Sequence[str]) -> None:
         """Add a record for a row, or join the row to the previous record if it continues it."""
-        last = self._records[-1] if self._records else None
-        is_unnumbered = bool(last and last.cells.get("number") and not self._cell(row, "number"))
+        previous = self._records[-1] if self._records else None
+        is_unnumbered = bool(previous and previous.cells.get("number") and not self._cell(row, "number"))
         values = {
             index: self._resolved_cell_text(row, index) for index in (*self._columns.values(), *self._ticks.values())
         }
@@ -148,14 +156,19 @@ class HolidayReader:
         continues_name = texts == [cells.get("name")] and (
             _REST_OF_NAME.match(texts[0]) or (is_unnumbered and not cells.get("date"))
         )
-        if last and continues_name and self._join(row, last):
-            last.cells["name"] = f"{last.cells['name']} {cells['name']}"
-            last.text = f"{last.text} {cells['name']}"
+        if previous and continues_name and self._join(row, previous):
+            previous.cells["name"] = f"{previous.cells['name']} {cells['name']}"
+            previous.text = f"{previous.text} {cells['name']}"
             return
-        if last and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, last):
-            cells = {**last.cells, "end": "", "weekday": "", **{field: text for field, text in cells.items() if text}}
+        if previous and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, previous):
+            cells = {
+                **previous.cells,
+                "end": "",
+                "weekday": "",
+                **{field: text for field, text in cells.items() if text},
+            }
         for field in ("date", "end"):
-            date = _resolve_date_dittos(cells.get(field, ""), last.cells.get(field, "") if last else "")
+            date = _resolve_date_dittos(cells.get(field, ""), previous.cells.get(field, "") if previous else "")
             cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
         if kinds := ticked({heading: values[index] for heading, index in self._ticks.items()}):
             cells["kind"] = ", ".join(kinds)
