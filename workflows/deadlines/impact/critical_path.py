@@ -51,9 +51,8 @@ class Timing:
         for node in nodes:
             racing = [predecessor for predecessor in node.racing if self.undated_step(predecessor) is None]
             first_end = min((self.end[predecessor] for predecessor in racing), default=None)
-            self.awaited[node] = [predecessor for predecessor in racing if self.end[predecessor] == first_end] or list(
-                node.after
-            )
+            winners = [predecessor for predecessor in racing if self.end[predecessor] == first_end]
+            self.awaited[node] = winners or list(node.after)
             start = self.start[node] = max(
                 (self.end[predecessor] for predecessor in self.awaited[node]), default=context.start
             )

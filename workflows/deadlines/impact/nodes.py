@@ -24,9 +24,8 @@ class ScheduleNode:
 
     process_id: str
     element: Element | None = None
-    after: dict[ScheduleNode, str] = field(
-        default_factory=dict, repr=False
-    )  # each with the ID of its sequence flow, if any
+    # The predecessors, each with the ID of its sequence flow, if any.
+    after: dict[ScheduleNode, str] = field(default_factory=dict, repr=False)
     racing: list[ScheduleNode] = field(default_factory=list, repr=False)
     cancelled_by: list[ScheduleNode] = field(default_factory=list, repr=False)
     ends_with: ScheduleNode | None = field(default=None, repr=False)  # a later node until which the task stays open

@@ -27,9 +27,9 @@ def elements_of(column: str) -> list[tuple[str, str]]:
 
     For `OTHER`, return those of all other columns instead, for the caller to exclude.
     """
-    return sorted(
-        element for element, element_column in _columns().items() if (element_column == column) is (column != OTHER)
-    )
+    if column == OTHER:
+        return sorted(element for element, element_column in _columns().items() if element_column != OTHER)
+    return sorted(element for element, element_column in _columns().items() if element_column == column)
 
 
 @cache
