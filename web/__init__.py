@@ -1,4 +1,4 @@
-"""The web application, which is built from the declarations of its areas.
+"""The web application, which is built from the declarations of its areas (feature packages).
 
 Every command imports this package, so the functions below import the pages only when they are called.
 """

@@ -16,6 +16,7 @@ from types import CodeType, ModuleType
 from typing import Final
 
 _TABLE: Final = Path(__file__).with_name("moved_modules.txt")
+# In the table, this marks an old package whose modules moved to different places.
 _DISSOLVED: Final = "-"
 
 
@@ -53,6 +54,7 @@ class _MovedModules:
                 sys.modules[f"{old_package}.{name}"] = module
 
     def _present_path(self, name: str) -> str:
+        """Translate an old module path, part by part. A path that has not moved is returned unchanged."""
         path, *parts = name.split(".")
         for part in parts:
             path = f"{path}.{part}"

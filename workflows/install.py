@@ -1,4 +1,9 @@
-"""Configures the engine for the planning domain, with the areas' declarations and the engine's ports."""
+"""Assembles the process engine with the whole planning domain.
+
+An area is a feature package, such as plans or budget, which declares its commands, listeners, task handlers and
+scheduled jobs (`Duty`). This module collects the declarations and passes them to the engine as `Ports`, the engine's
+extension points.
+"""
 
 from __future__ import annotations
 
@@ -95,12 +100,13 @@ AREAS: Final[tuple[AreaDeclarations, ...]] = (
 """The areas that contribute to the engine, from the lowest layer to the highest."""
 _PLANNING_AREAS: Final = tuple(area for area in AREAS if isinstance(area, PlanningArea))
 
+# A binding connects the steps of a shipped process to the domain code that runs for them.
 BINDINGS: Final = in_order(binding for area in _PLANNING_AREAS for binding in area.bindings)
 _UNBOUND_CONTRACTS: Final = in_order(contract for area in _PLANNING_AREAS for contract in area.contracts)
 CONTRACTS: Final[Mapping[str, Contract]] = {
     contract.process_id: contract for contract in (*(binding.contract for binding in BINDINGS), *_UNBOUND_CONTRACTS)
 }
-"""The contract of each shipped process, by its ID."""
+"""What the application's code requires of each shipped process's diagram, by process ID."""
 UNDO_COMMANDS: Final = tuple(command for area in AREAS for command in area.commands if issubclass(command, UndoImport))
 _BINDINGS_ORDER: Final = 80
 """The position among the planning listeners at which the effects of all bindings run."""
@@ -154,6 +160,7 @@ def _handlers(parties: Parties) -> dict[str, TaskHandler]:
 
 
 def _is_from_paper(session: Session, task_id: str) -> bool:
+    """Return whether a task's result was decided on paper and entered afterwards."""
     return is_from_paper(session, task_id) or is_paper_decision(session, task_id)
 
 
@@ -187,6 +194,7 @@ def open_engine(
         DatabaseUnavailable: The database does not answer, or is older and `migrate` was not given.
     """
     directory = Directory()
+    # `wrote` finds out whether a person is an author of the plan on which they are asked to decide.
     authority = ServiceAuthority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
     scheduled_jobs = in_order(job for area in AREAS for job in area.scheduled_jobs(authority))
     engine = open_with(
@@ -249,11 +257,14 @@ def open_with(
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,
+        # An inverse undoes the work of a task handler.
         inverses={job_type: inverse for area in _PLANNING_AREAS for job_type, inverse in area.inverses.items()},
         rules=definition_rules(roles=roles, handlers=handlers, contracts=CONTRACTS),
         change_rules=(known_offices, added_roles, required_steps, find_bypassed_steps),
         version_rules=(lost_results, exempting_answers),
+        # the problems that are accepted only with a justification
         need_grounds=NEED_GROUNDS,
+        # the problems that block a version's approval
         not_approved=NOT_APPROVED | DECISION_MISTAKES,
         refuse_stuck=True,
         release_on_migration=True,

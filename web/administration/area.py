@@ -1,4 +1,8 @@
-"""Declares audit, privacy and operations to the web application."""
+"""Declares the pages for audit, privacy and operations to the web application.
+
+The `access` entries are rows of the access table, which lists who may use each route. A navigation page's `key` is its
+keyboard shortcut.
+"""
 
 from __future__ import annotations
 

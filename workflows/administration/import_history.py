@@ -1,4 +1,4 @@
-"""Lists the imports of every kind for an operator."""
+"""Lists the imports of every kind for the server's operator, who can undo them."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ class AppliedImport(NamedTuple):
     target: str  # the key of a plan or round, or the code of a province
     name: str
     state: str
+    # the ID of the person who made the import
     by: str
     at: dt.datetime
 
@@ -28,17 +29,19 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
     """Return the newest imports."""
     query = select(StoredImport).where(StoredImport.applied_at.is_not(None)).order_by(StoredImport.id.desc())
     imports = session.scalars(query.limit(limit)).all()
-    by_target = {(stored.kind, stored.scope): stored for stored in imports}
-    targets = {key: undo_command(stored).target_key(session, stored) for key, stored in by_target.items()}
+    by_target = {(stored_import.kind, stored_import.scope): stored_import for stored_import in imports}
+    targets = {
+        key: undo_command(stored_import).target_key(session, stored_import) for key, stored_import in by_target.items()
+    }
     return [
         AppliedImport(
-            id=stored.id,
-            kind=stored.kind,
-            target=targets[stored.kind, stored.scope],
-            name=stored.name,
-            state=stored.state,
-            by=stored.person_id,
-            at=stored.applied_at or stored.changed_at,
+            id=stored_import.id,
+            kind=stored_import.kind,
+            target=targets[stored_import.kind, stored_import.scope],
+            name=stored_import.name,
+            state=stored_import.state,
+            by=stored_import.person_id,
+            at=stored_import.applied_at or stored_import.changed_at,
         )
-        for stored in imports
+        for stored_import in imports
     ]

@@ -1,4 +1,4 @@
-"""Labels for the access table's responses, objects, headings and groups of roles."""
+"""Labels for the access table, the page that shows which roles can use which routes."""
 
 from __future__ import annotations
 
@@ -26,6 +26,7 @@ from web.core.permissions.access_terms import (
 from web.core.text.escalation import role_display_name
 from workflows.organization.roles import ROLES
 
+# the most categories that "group except …" may list
 MAX_EXCEPTIONS: Final = 2
 ANSWERS: Final[dict[ExpectedResponse, LazyString]] = {
     ExpectedResponse.YES: _l("allowed"),

@@ -1,4 +1,7 @@
-"""Shows the access table, grouped by heading, either in full or for one role."""
+"""Shows the access table, grouped by heading, either in full or for one role.
+
+The table documents the permissions: for each route and kind of object, it lists the response that each role gets.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +56,7 @@ class RouteView:
     method: str
     address: str
     does: LazyString
+    # what the application records about the request, if anything
     trace: LazyString | None
     lines: Sequence[AccessRuleView]
 

@@ -1,4 +1,8 @@
-"""Searches the file access log and the account activity log for the audit pages."""
+"""Searches the file access log and the account activity log for the audit pages.
+
+A capacity is the position in which a person acted. A sign-in slip is a printed one-time link with which a user sets a
+password. People are shown under the names that they had at the time.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,7 @@ def _find_file_reads(read: Reading, criteria: AuditCriteria, before: str, limit:
     if criteria.person:
         query = query.where(FileRead.person_id == criteria.person)
     if criteria.action:
+        # `way` is the access method, such as viewing or downloading.
         query = query.where(FileRead.way == criteria.action)
     if cursor := parse_cursor(before, 1):
         query = query.where(FileRead.id < cursor[0])

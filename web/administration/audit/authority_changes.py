@@ -2,6 +2,10 @@
 
 It lists appointments, acting orders, absences, the creation and revocation of service accounts, and the other changes
 of authority that need two-person approval.
+
+An acting order lets a substitute do the work of another position. A term is an appointment, order or absence with its
+dates, and a capacity is the position in which somebody acted. Authors come as pairs of requester and approver. The
+records come from several tables, so a paging cursor consists of a time, the table's rank and a row ID.
 """
 
 from __future__ import annotations
@@ -64,6 +68,7 @@ _SERVICE_ACCOUNT_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Col
 Row = TypeVar(
     "Row", PositionAppointment, ActingOrder, ChangeRequest, Absence, RegisterCorrection, ScopeChange, KeyChange
 )
+# The actions that are listed from their approved requests. `lower_rule` relaxes the two-person rule.
 _OTHER_ACTIONS: Final = ("dismiss", "substitutes", "lower_rule", "seal_certificate")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
@@ -85,6 +90,7 @@ _CHANGE_LABELS: Final[Mapping[TermChangeKind, LazyString]] = {
 # Entries with the same time are ordered by their table's index here (its rank), and then by ID.
 _TABLES: Final = (PositionAppointment, ActingOrder, ChangeRequest, Absence, RegisterCorrection, ScopeChange, KeyChange)
 _IS_APPROVED: Final = ChangeRequest.state == RequestState.APPROVED
+# Matches the requests that changed a term. Older requests have no `kind` and are matched by their time.
 _CHANGED_A_TERM: Final = or_(
     ChangeRequest.id.in_(
         select(RegisterCorrection.request_id).where(is_term_change(), RegisterCorrection.request_id.is_not(None))
@@ -194,6 +200,7 @@ def _find_authority_changes(read: Reading, criteria: AuditCriteria, before: str,
 
 
 def _scope_change(row: ScopeChange) -> AuditSearchResult:
+    """Describe a change of the unit that the installation serves. `capacity` holds the operator's login."""
     about = f"{area_name(row.serves)} ({row.serves})"
     return AuditSearchResult(
         place=_cursor_of(row, row.at),
@@ -205,6 +212,7 @@ def _scope_change(row: ScopeChange) -> AuditSearchResult:
 
 
 def _key_change(row: KeyChange) -> AuditSearchResult:
+    """Describe a change of the key with which the office digitally signs PDFs."""
     action = _("Key withdrawn") if row.state == KeyState.WITHDRAWN else _("Office key installed")
     return AuditSearchResult(
         place=_cursor_of(row, row.at),
@@ -252,12 +260,12 @@ def _term_results(
     read: Reading, terms: Sequence[PositionAppointment | ActingOrder], history: TermHistory
 ) -> Iterator[AuditSearchResult]:
     authors = authors_of(read.session, terms)
-    enders = authors_of_endings(read.session, terms)
-    people = {term.person_id for term in terms}.union(*authors, *enders)
+    ending_author_pairs = authors_of_endings(read.session, terms)
+    people = {term.person_id for term in terms}.union(*authors, *ending_author_pairs)
     names = directory().names_then(read.session, people)
     titles = directory().group_titles(read.session, {term.position for term in terms})
     operators = operators_of(read.session, terms)
-    for term, author, ender in zip(terms, authors, enders, strict=True):
+    for term, author, ending_authors in zip(terms, authors, ending_author_pairs, strict=True):
         at = term.recorded_at
         is_order = isinstance(term, ActingOrder)
         facts = [*_order_facts(term), *_date_facts(term, history.entered(term))]
@@ -268,7 +276,7 @@ def _term_results(
             actor_name=_describe_author(names, author, at, operators),
             about=_person_name(names, term.person_id, at),
             url=url_for("staffing.person", person_id=term.person_id),
-            facts=[*facts, *_end_facts(names, ender, term.ended_at, term.end_reason)],
+            facts=[*facts, *_end_facts(names, ending_authors, term.ended_at, term.end_reason)],
             proof=capacity_of(term),
         )
 
@@ -288,10 +296,16 @@ def _date_facts(term: AnyTerm, entered: TermDates) -> Iterator[str]:
         yield str(_("Changed later; today: %(days)s", days=_describe_days(dates_of_term(term))))
 
 
-def _end_facts(names: HistoricalNames, ender: tuple[str, str], at: dt.datetime | None, reason: str) -> Iterator[str]:
-    """Yield who ended a term and why, if anybody did. `ender` is the requester and the approver."""
-    if ender[0]:
-        actor_label = _person_name(names, ender[0], at) if ender[0] == SYSTEM.id else with_approver(names, *ender, at)
+def _end_facts(
+    names: HistoricalNames, ending_authors: tuple[str, str], at: dt.datetime | None, reason: str
+) -> Iterator[str]:
+    """Yield who ended a term and why, if anybody did. `ending_authors` are the requester and the approver."""
+    if ending_authors[0]:
+        actor_label = (
+            _person_name(names, ending_authors[0], at)
+            if ending_authors[0] == SYSTEM.id
+            else with_approver(names, *ending_authors, at)
+        )
         yield f"{_('ended by %(who)s', who=actor_label)} · “{reason}”"
 
 
@@ -363,6 +377,7 @@ def _absence_results(read: Reading, absences: Sequence[Absence], history: TermHi
     }
     names = directory().names_then(read.session, people | {days.substitute for days in original_days})
     orders = orders_for_absences(read.session, [absence.id for absence in absences]) if absences else []
+    # The substitute of a head, such as a governor, signs under another kind of order, which is shown too.
     orders_for_heads = {
         order.absence_id: order for order in orders if signing_kind(order.kind, order.position) != order.kind
     }
@@ -397,6 +412,7 @@ def _request_results(read: Reading, requests: Sequence[ChangeRequest]) -> Iterat
     )
     for request in requests:
         at = request.answered_at or request.asked_at
+        # `says` is the request's stored description.
         summary, *details = request.says.split("\n")
         actor_label = names.both(request.asked_by, request.answered_by or "", at)
         yield AuditSearchResult(

@@ -1,4 +1,8 @@
-"""The auditor's log of who recorded values, chose sources, undid imports and edited measures."""
+"""The auditor's log of changes to the data catalogues, which hold each province's statistics.
+
+A measure is something that is counted. A batch is one change to values, such as an entry, an import, a choice between
+sources or an undo, and its `channel` says which. The paging cursor consists of a time, the table's index and a row ID.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +50,7 @@ def _find_data_changes(read: Reading, criteria: AuditCriteria, before: str, limi
 
     def describe_author(row: Batch | MeasureChange) -> str:
         if row.recorded_by == SYSTEM.id:
+            # For a command, `capacity` holds the operator's login instead of a position.
             return by_command(row.capacity)
         name = names.at(row.recorded_by, row.recorded_at) or row.recorded_by
         return " · ".join(filter(None, (name, directory().capacity_title(read.session, row.capacity))))
@@ -83,6 +88,7 @@ def _search_result(read: Reading, row: Batch | MeasureChange, author: str) -> Au
 def _first_measure_id(read: Reading, batch: Batch) -> int | None:
     """Return the ID of one measure that a batch affects, so that the result can link to it."""
     if batch.channel in {Channel.CHOICE, Channel.WITHDRAWAL}:
+        # These kinds of batch store the measure's ID as their reference.
         return int(batch.reference)
     series = select(SeriesValue.series_id).where(SeriesValue.batch_id == (batch.undoes_id or batch.id)).limit(1)
     return read.session.scalar(select(Series.measure_id).where(Series.id == series.scalar_subquery()))

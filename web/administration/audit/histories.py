@@ -1,4 +1,8 @@
-"""Searches the audit entries of all process instances as one log."""
+"""Searches the audit entries of all process instances as one log, for the auditor's page.
+
+Each instance has its own hash chain of entries. An entry about a plan also records the hashes of the plan's edition
+(numbered version) and files. The paging cursor consists of a time, an instance ID and an entry number.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +58,7 @@ def _find_entries(read: Reading, criteria: AuditCriteria, before: str, limit: in
     history_filter = HistoryFilter(
         kinds=(criteria.action,) if criteria.action else DEFAULT_KINDS,
         actor=criteria.person or None,
+        # also match the repairs that the person requested, which are logged under the approver
         with_asked=True,
         since=criteria.since,
         until=criteria.until,
@@ -151,9 +156,9 @@ def _document_facts(entry: HistoryEntry) -> Iterator[str]:
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
     yield _edition_label(details)
-    warrant = read_authority_evidence(mapping(details.get(AUTHORITY)))
-    yield from alarms_of(warrant)
-    yield from dict.fromkeys(map(access_warning, recent_access_events(warrant, entry.at)))
+    evidence = read_authority_evidence(mapping(details.get(AUTHORITY)))
+    yield from alarms_of(evidence)
+    yield from dict.fromkeys(map(access_warning, recent_access_events(evidence, entry.at)))
 
 
 def _edition_label(details: Mapping[str, object]) -> str:
@@ -161,7 +166,7 @@ def _edition_label(details: Mapping[str, object]) -> str:
 
 
 def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
-    """Yield the edition and each of its files with their hashes."""
+    """Yield the edition and each of its files with their hashes. `level` is province or cluster."""
     if scan := text(mapping(details.get("paper")), "scan"):
         yield f"{_('Scan of the paper')} · SHA-256 {scan}"
     if "hash" in details:

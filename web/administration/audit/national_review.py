@@ -1,4 +1,10 @@
-"""Facts from the national review for a plan's audit report: unsigned submissions, missed intakes and circulars."""
+"""Collects facts from the national review for a plan's audit report.
+
+A province signs and submits an edition (numbered version) of its plan. An intake collects the submitted plans, the
+central team screens them, national bodies decide, and a circular (official letter) announces the result. This module
+finds skipped signatures, missed intakes, approvals and circulars. `left_out` holds the steps that an administrator
+skipped.
+"""
 
 from __future__ import annotations
 
@@ -56,11 +62,12 @@ class Acceptance:
 
 def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmission]:
     """Return each submission of a plan, or of a notice that it is unchanged, that was sent without a signature."""
-    editions = {
+    edition_by_skip_time = {
         decision.left_out.at: decision.edition
         for decision in page.decisions
         if decision.body in SIGNERS and decision.left_out
     }
+    # `SIGNINGS` are the steps that sign the plan (`SIGNING`) or the notice that it is unchanged.
     skips = [skip for skip in page.left_out if skip.element_id in SIGNINGS]
     received_messages = _messages(read, page, "message_received") if skips else []
 
@@ -69,15 +76,15 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmissi
             if message.at < skip.at:
                 continue
             submission = mapping(mapping(message.details.get("variables")).get("submission"))
-            if submission and submission.get("edition") == editions.get(skip.at):
+            if submission and submission.get("edition") == edition_by_skip_time.get(skip.at):
                 names = submission.get("missing")
                 return [str(name) for name in names] if isinstance(names, list) else []
         return []
 
     return [
-        UnsignedSubmission(skip, editions.get(skip.at), missing_files(skip))
+        UnsignedSubmission(skip, edition_by_skip_time.get(skip.at), missing_files(skip))
         for skip in skips
-        if skip.at in editions or skip.element_id != SIGNING
+        if skip.at in edition_by_skip_time or skip.element_id != SIGNING
     ]
 
 
@@ -90,6 +97,7 @@ def still_unsigned(page: PlanPage, unsigned: Sequence[UnsignedSubmission]) -> Un
 
 
 def _signatures(page: PlanPage) -> list[DecisionView]:
+    """Return the unit's signatures that are still valid."""
     return [
         decision
         for decision in page.decisions
@@ -155,6 +163,7 @@ def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIn
         ),
         None,
     )
+    # National decisions that were recorded from paper did not pass through an intake here.
     if submitted_at is None or any(decision.paper_id for decision in page.decisions if decision.body in NATIONAL):
         return None
     screenings = (
@@ -185,6 +194,7 @@ def circulars_with_recorders(read: Reading, page: PlanPage) -> list[Circular]:
     ]
 
     def with_recorder(circular: Circular) -> Circular:
+        """Add who completed the last `circulate` task before the circular's message was sent."""
         message = next((entry for entry in reversed(sent_messages) if entry.at <= circular.at), None)
         earlier = [
             entry

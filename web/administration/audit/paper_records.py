@@ -1,4 +1,7 @@
-"""Compares the paper records of a plan with the audit trail and with their stored scans."""
+"""Compares the paper records of a plan with the audit trail and with their stored scans.
+
+A paper record is a decision, reply or signature that was made on paper and entered afterwards.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +54,7 @@ def check_paper_records(read: Reading, document: Document, page: PlanPage) -> Pa
 
 
 def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, str, dt.datetime]]:
-    """Return, by record, who confirmed it, in which capacity and when."""
+    """Return, by record ID, who confirmed the record, in which position (capacity) and when."""
     confirmed = select(PaperRecord, ApprovalRequest.answered_capacity).join(ApprovalRequest)
     rows = read.session.execute(confirmed.where(PaperRecord.document_id == document.id))
     return {

@@ -2,6 +2,9 @@
 
 It lists the decisions in order, with their files and remarks, and with what the unit and the national reviewers did
 between them. It also says who read the files and whether the record is intact.
+
+An edition is a numbered version of the plan, a resolution is a committee's formal decision, and a capacity is the
+position in which a person acted.
 """
 
 from __future__ import annotations
@@ -93,6 +96,7 @@ def report(cycle: str, unit: str) -> str:
     """Show the printable audit report of a plan."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
+        # The upload time of a file that belongs to the plan as a whole instead of to an edition.
         kept_at = case((PlanFile.edition_id.is_(None), PlanFile.uploaded_at)).label("kept_at")
         group_columns = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256, PlanFile.role, kept_at)
         first = func.min(FileRead.at).label("first")
@@ -105,6 +109,7 @@ def report(cycle: str, unit: str) -> str:
             query.group_by(*group_columns).order_by(first, *group_columns).limit(MAX_READERS + 1)
         ).all()
         view = PlanView(read, current_user, document)
+        # A registered plan was approved outside the application, so it gets a shorter report.
         if document.is_registered:
             return render_template(
                 "registration/report.html",
@@ -118,7 +123,7 @@ def report(cycle: str, unit: str) -> str:
         event_actors = {event.actor for section in sections for event in section.followed if event.actor}
         unsigned = unsigned_submissions(read, view.page)
         comparison = compare(read, document, view.page)
-        unresolved = edition_sent_without_resolution(view.page)
+        edition_without_resolution = edition_sent_without_resolution(view.page)
         invitations = [
             step for step in view.page.steps if step.element_id == INVITING and step.outcome == DecisionOutcome.SIGN
         ]
@@ -127,6 +132,7 @@ def report(cycle: str, unit: str) -> str:
             for decision in view.page.decisions
             if decision.outcome != DecisionOutcome.SKIPPED and not decision.is_receipt
         ]
+        # Each decision and signature is shown with evidence that the person had the authority for it.
         actions = [(decision.actor, decision.capacity, decision.at) for decision in decisions]
         actions += [(letter.actor, letter.capacity, letter.at) for letter in comparison.letters]
         actions += [(step.actor or "", step.capacity or "", step.done_at) for step in invitations if step.done_at]
@@ -150,15 +156,16 @@ def report(cycle: str, unit: str) -> str:
             is_accepted=partial(is_accepted, view.page),
             decided_before=partial(decided_before, view.page),
             missed=missed_intake(read, document, view.page),
-            unresolved=unresolved,
-            shortcut=shortcut_to(view.page, unresolved, comparison.done),
+            unresolved=edition_without_resolution,
+            shortcut=shortcut_to(view.page, edition_without_resolution, comparison.done),
             invitations=invitations,
             compared=comparison,
             rights=rights,
             confirmations=confirmations,
             skippers=skip_rights,
+            # The template collects here the details that it has shown, so that it does not repeat them.
             said_of=[],
-            committee_skipped=committee_skipped(view.page.decisions, unresolved),
+            committee_skipped=committee_skipped(view.page.decisions, edition_without_resolution),
             last_resolved=last_unskipped_resolution(view.page.decisions),
             signed_at=partial(signed_at, view.page),
             document=document,

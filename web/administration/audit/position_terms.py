@@ -1,4 +1,8 @@
-"""Facts about terms of office that both the audit page and the export need: capacity, cause and operator."""
+"""Facts about terms of office that both the audit page and the export need.
+
+A term is an appointment, or an acting order that lets a substitute work in another position. A capacity is the audit
+log's name for the term under which a person acted. An operator runs commands on the server.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,12 @@
-"""Compares what a plan's report prints with the plan's history, because only the history is chained and anchored.
+"""Compares what a plan's audit report prints with the plan's history, which is its audit log.
 
-The comparison also finds recorded decisions and signatures for which the history has no action of the responsible body.
-Earlier releases let an administrator's repair write such records.
+The report is built from ordinary tables, whereas the history is protected by hashes and signatures, so a difference can
+reveal tampering. The comparison also finds "unfounded" decisions and signatures, for which the history has no action of
+the responsible body (committee or authority). Earlier releases let a repair, which is an administrator's manual change
+to a running process, write such records.
+
+An edition is a numbered version of the plan, and a capacity is the position (role@unit) in which a person acted. A
+decision's `word` is the label of the chosen outcome, and `left_out` holds the skipped steps.
 """
 
 from __future__ import annotations
@@ -188,8 +193,12 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
     key = document.plan_key
     cycle = page.summary.cycle
     candidates = load_entries(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
-    decided = [entry for entry in candidates if entry.details.get("plan") == key]
-    by_id = {decision_id: entry for entry in decided if isinstance(decision_id := entry.details.get("decision"), int)}
+    decision_entries = [entry for entry in candidates if entry.details.get("plan") == key]
+    by_id = {
+        decision_id: entry
+        for entry in decision_entries
+        if isinstance(decision_id := entry.details.get("decision"), int)
+    }
     wrong_decisions = dict(_decision_differences(read, page.decisions, by_id))
     plan_changes = load_entries(read, _MANUAL_KINDS, {key: ""})
     manual_changes = [
@@ -201,6 +210,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
         read, page.left_out, list(zip(manual_changes, repairs, strict=True)), plan_changes
     )
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
+    # `WRITTEN` holds the roles of files whose content was written in the application instead of uploaded.
     damaged = dict(_find_damaged_files(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
     damaged_files = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
     completions = with_numbers(load_entries(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
@@ -214,8 +224,8 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
         differences=[
             *wrong_decisions.values(),
             *skip_differences,
-            *_edition_differences(page, decided),
-            *_signature_differences(page, decided),
+            *_edition_differences(page, decision_entries),
+            *_signature_differences(page, decision_entries),
             *damaged_files,
             *papers.differences,
         ],
@@ -234,7 +244,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
         damaged=damaged,
         repairs=repairs,
         letters=list(_submission_letters(completions, papers.by_task)),
-        decided=decided,
+        decided=decision_entries,
         done=completions,
     )
 
@@ -347,11 +357,13 @@ def _compare_skips(
 
 def _is_same_skip(skip: LeftOutView, entry: HistoryEntry, step: Mapping[str, object]) -> bool:
     same = (skip.at, skip.people, skip.legal_basis) == (entry.at, repair_authors(entry), text(step, "basis"))
+    # In a repair's step, "at" lists the IDs of the affected elements.
     return same and skip.element_id in _as_list(step.get("at"))
 
 
 def _ended_user_task(entry: HistoryEntry, step: Mapping[str, object]) -> bool:
     """Return whether a step of a repair ended a user task."""
+    # "before" lists what the instance was waiting for. Each wait starts with its kind and element ID.
     ended = [_as_list(wait)[:2] for wait in _as_list(entry.details.get("before"))]
     return any(["user_task", element_id] in ended for element_id in _as_list(step.get("at")))
 
@@ -368,9 +380,11 @@ def _only_in_history(description: str) -> str:
     return str(_("In the history, but missing or different in the report: %(what)s", what=description))
 
 
-def _edition_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+def _edition_differences(page: PlanPage, decision_entries: Sequence[HistoryEntry]) -> Iterator[str]:
     """Yield a message for each edition whose files differ from those logged with its latest decision."""
-    latest_details = {entry.details.get("edition"): entry.details for entry in decided if "decision" in entry.details}
+    latest_details = {
+        entry.details.get("edition"): entry.details for entry in decision_entries if "decision" in entry.details
+    }
     for edition in page.editions:
         if edition.number in latest_details:
             logged_hashes = sorted(text(file, "sha256") for file in rows(latest_details[edition.number].get("files")))
@@ -378,12 +392,13 @@ def _edition_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> Ite
                 yield _("Edition %(number)s lists different files from the history.", number=edition.number)
 
 
-def _signature_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+def _signature_differences(page: PlanPage, decision_entries: Sequence[HistoryEntry]) -> Iterator[str]:
     """Yield a message for each signature whose plan-level files differ between the report and the audit log."""
-    for entry in decided:
+    for entry in decision_entries:
         if entry.details.get("outcome") != DecisionOutcome.SIGN:
             continue
         signed = signed_at(page, None, entry.at)
+        # "kept" lists the files that belong to the plan as a whole instead of to an edition.
         logged_files = rows(entry.details.get("kept"))
         reported_hashes = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
         logged_hashes = sorted(text(file, "sha256") for file in logged_files)
@@ -394,7 +409,7 @@ def _signature_differences(page: PlanPage, decided: Sequence[HistoryEntry]) -> I
 
 
 def _find_damaged_files(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
-    """Yield the hash and a message for each damaged upload or sealed content file. Drafts have no such file yet."""
+    """Yield the hash and a message for each damaged upload or content file. Drafts have no content file yet."""
     messages = {
         Damage.ALTERED: _("The stored file does not match its hash."),
         Damage.GONE: _("The stored file is missing, or cannot be read."),

@@ -20,16 +20,18 @@ _MAX_DIGITS: Final = 17  # microseconds up to the year 5138
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AuditSearchResult:
-    """One search result, ready for display. `place` is the cursor for the page that starts after it."""
+    """One search result, ready for display. `cursor` identifies the page that starts after it."""
 
     place: str
     at: dt.datetime
     action: str
     actor_name: str
+    # what the action concerned, such as a plan or a person
     about: str
     url: str = ""
     outcome: str = ""
     comment: str = ""
+    # further data of the entry, such as a task's answers
     more: DescribedData | None = None
     facts: Sequence[str] = ()  # details, such as a decision's body and edition or a term's dates
     hashes: Sequence[str] = ()  # document hashes, shown in the collapsed section with the proof

@@ -1,6 +1,8 @@
 """Evidence that the audit report shows for a decision or signature.
 
-It covers the person's authority, the files that were signed, and why an edition had no committee resolution.
+It covers the person's authority, the files that were signed, and why an edition (numbered version of the plan) had no
+committee resolution. A person's authority comes from a position, or from an order to act in another's position. Their
+capacity is the one that they used for the action.
 """
 
 from __future__ import annotations
@@ -46,7 +48,7 @@ PersonAction: TypeAlias = tuple[str, str, dt.datetime]
 
 @dataclass(frozen=True, slots=True)
 class SigningRight:
-    """The evidence (`warrant`) that a person had the authority for an action.
+    """The evidence that a person had the authority for an action.
 
     If `is_attested`, the evidence comes from the action's audit entry. Otherwise it comes from today's staff register.
     """
@@ -54,7 +56,8 @@ class SigningRight:
     warrant: AuthorityEvidence
     is_attested: bool
     at: dt.datetime  # the time of the action
-    operators: Mapping[dt.datetime, str]  # who ran the commands that the warrant names
+    # the server operators who ran the commands that the evidence names, by time
+    operators: Mapping[dt.datetime, str]
     approval_was_optional: bool  # whether the position or order could be granted without two-person approval
 
     @property
@@ -64,9 +67,9 @@ class SigningRight:
 
     def is_fresh_from(self, people: Collection[str]) -> bool:
         """Return whether one of these people granted the position alone, shortly before the action."""
-        warrant = self.warrant
-        is_recent = warrant.entered is not None and self.at - warrant.entered <= RECENT
-        return is_recent and warrant.grant_method is GrantOrigin.BY_ONE and warrant.asked_by in people
+        evidence = self.warrant
+        is_recent = evidence.entered is not None and self.at - evidence.entered <= RECENT
+        return is_recent and evidence.grant_method is GrantOrigin.BY_ONE and evidence.asked_by in people
 
     def account_access_warnings(self, names: HistoricalNames) -> list[tuple[str, str]]:
         """Return a warning and a description for each recent event that could give others access to the account.
@@ -110,18 +113,18 @@ class SigningRight:
 
     def describe_grant(self, names: HistoricalNames) -> str:
         """Describe who granted the position or order and when, or return "" if two other people granted it."""
-        warrant = self.warrant
-        if warrant.entered is None:
+        evidence = self.warrant
+        if evidence.entered is None:
             return str(_("The register shows no position or order for this act."))
-        if warrant.grant_method is GrantOrigin.BY_TWO:
+        if evidence.grant_method is GrantOrigin.BY_TWO:
             return ""
-        requester_name = names.shown(warrant.asked_by, warrant.entered)
+        requester_name = names.shown(evidence.asked_by, evidence.entered)
         authors = (
             requester_name
             if self.approval_was_optional
-            else self._describe_authors(warrant.asked_by, warrant.approved_by, warrant.entered, names)
+            else self._describe_authors(evidence.asked_by, evidence.approved_by, evidence.entered, names)
         )
-        return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(warrant.entered), who=authors))
+        return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(evidence.entered), who=authors))
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,19 +144,19 @@ class Shortcut:
     declared: Sequence[SendingView]
 
 
-def alarms_of(warrant: AuthorityEvidence) -> Iterator[str]:
+def alarms_of(evidence: AuthorityEvidence) -> Iterator[str]:
     """Yield a warning if the person was an administrator, or took part in granting their own position."""
-    if warrant.administrator:
+    if evidence.administrator:
         yield _("was an administrator at that moment")
-    if warrant.grant_method is GrantOrigin.BY_SELF:
+    if evidence.grant_method is GrantOrigin.BY_SELF:
         yield _("granted themselves this position or order without a second approval")
-    if warrant.grant_method is GrantOrigin.BY_SELF_AND_ONE:
+    if evidence.grant_method is GrantOrigin.BY_SELF_AND_ONE:
         yield _("asked for or approved their own position or order")
 
 
-def recent_access_events(warrant: AuthorityEvidence, at: dt.datetime) -> list[AccountAccessEvent]:
+def recent_access_events(evidence: AuthorityEvidence, at: dt.datetime) -> list[AccountAccessEvent]:
     """Return the events shortly before an action that could have given others access to the account."""
-    return [event for event in warrant.account_access_events if at - event.at <= RECENT]
+    return [event for event in evidence.account_access_events if at - event.at <= RECENT]
 
 
 def access_warning(event: AccountAccessEvent) -> str:
@@ -168,35 +171,36 @@ def rights_of(
 ) -> dict[PersonAction, SigningRight]:
     """Return the evidence of authority for each action. `entries` are the audit entries of the decisions."""
     attested = {(entry.actor, entry.capacity, entry.at): mapping(entry.details.get(AUTHORITY)) for entry in entries}
-    warrants: dict[PersonAction, tuple[AuthorityEvidence, bool]] = {}
+    evidence_by_action: dict[PersonAction, tuple[AuthorityEvidence, bool]] = {}
     for action in dict.fromkeys(actions):
         person, capacity, at = action
         if logged_authority := attested.get(action):
-            warrants[action] = read_authority_evidence(logged_authority), True
+            evidence_by_action[action] = read_authority_evidence(logged_authority), True
         elif person not in {"", SYSTEM.id}:
-            warrants[action] = authority_evidence_of(read.session, Actor(person, capacity), at), False
+            evidence_by_action[action] = authority_evidence_of(read.session, Actor(person, capacity), at), False
     moments = {
-        warrant.entered
-        for warrant, _attested in warrants.values()
-        if warrant.entered and warrant.grant_method is GrantOrigin.BY_SYSTEM
+        evidence.entered
+        for evidence, _attested in evidence_by_action.values()
+        if evidence.entered and evidence.grant_method is GrantOrigin.BY_SYSTEM
     }
     moments |= {
         event.at
-        for warrant, _attested in warrants.values()
-        for event in warrant.account_access_events
+        for evidence, _attested in evidence_by_action.values()
+        for event in evidence.account_access_events
         if event.asked_by == SYSTEM.id
     }
     operators = operators_then(read.session, moments)
     granted_by_one = {
-        action: (warrant.asked_by, warrant.entered)
-        for action, (warrant, _attested) in warrants.items()
-        if warrant.grant_method is GrantOrigin.BY_ONE
+        action: (evidence.asked_by, evidence.entered)
+        for action, (evidence, _attested) in evidence_by_action.items()
+        if evidence.grant_method is GrantOrigin.BY_ONE
     }
     requested = staffing_requests_at(read.session, {at for _person, at in granted_by_one.values() if at is not None})
+    # If one person granted a position and no approval request exists for it, no approval was required.
     needed_no_approval = {action for action, entry in granted_by_one.items() if entry not in requested}
     return {
-        action: SigningRight(warrant, is_attested, action[2], operators, action in needed_no_approval)
-        for action, (warrant, is_attested) in warrants.items()
+        action: SigningRight(evidence, is_attested, action[2], operators, action in needed_no_approval)
+        for action, (evidence, is_attested) in evidence_by_action.items()
     }
 
 

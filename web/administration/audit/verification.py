@@ -1,4 +1,8 @@
-"""The background job that verifies all chains and anchors of the audit log, and its stored results."""
+"""The background job that verifies the audit log, and its stored results.
+
+The log has one hash chain of entries for each process instance. An anchor is a signed checkpoint of these chains, which
+may also be copied to an export folder outside the database.
+"""
 
 from __future__ import annotations
 
@@ -29,17 +33,23 @@ MAX_FINDINGS: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class VerificationResult:
-    """The result of a verification. It lists only the first findings, and `wrong` counts all of them."""
+    """The result of a verification, which is stored as JSON. It lists only the first findings."""
 
+    # the number of chains that were checked
     chains: int
+    # the number of entries that were checked
     lines: int
+    # the number of entries from which data was erased
     erased: int
     anchors: int
     outside: int  # the number of anchors that were read from the export folder
     signed: bool  # whether a public key was available to check the anchors' signatures
+    # one hash over the last hashes of all chains
     heads: str
+    # the number of all findings, including those that are not listed
     wrong: int
     findings: list[tuple[str, int, str]]  # instance, entry number, reason
+    # anchor number, reason
     anchor_findings: list[tuple[int, str]]
     last_anchor: str = ""  # the last anchor's time; empty if there is none, and in older results
     unanchored: int = 0  # the number of entries that no anchor covers

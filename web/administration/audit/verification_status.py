@@ -1,4 +1,7 @@
-"""Collects the verification status of the audit log, for the top of the auditor's page."""
+"""Collects the verification status of the audit log, for the top of the auditor's page.
+
+A verification checks the log's hashes and its anchors, which are signed checkpoints.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Values that another system submits for the data catalogue."""
+"""Validates and records the statistics that another system submits through the API.
+
+The values go into a data catalogue, which holds the statistics of one province or cluster. A measure is something that
+is counted there, and a series holds its values for one area, breakdown and kind of period. Nothing is recorded until a
+planner confirms the submission.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +56,9 @@ class SubmitValues(Submission):
     """Numbers from one source for existing measures of one catalogue."""
 
     kind = "submitted_values"
+    # The sender's idempotency key.
     key: str
+    # The publisher of the numbers.
     source: str
     entries: tuple[ValueEntry, ...]
 
@@ -112,6 +119,7 @@ class SubmitValues(Submission):
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        """Describe the stored values that the entries would overwrite."""
         try:
             changes = self.preview(uow).items
         except DomainError:  # `check` refuses such a draft, but its page must still open

@@ -1,4 +1,7 @@
-"""Progress reports that another system submits. They follow the rules of the report form."""
+"""Validates and records the project progress reports that another system submits through the API.
+
+The reports follow the same rules as the report form. Nothing is recorded until a planner confirms the submission.
+"""
 
 from __future__ import annotations
 
@@ -26,6 +29,7 @@ from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, HALFWAY
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.models import ApprovalRequest
 
+# What the sender must do about each problem code of `find_report_problems`.
 _REMEDIES: Final = {
     "no_milestone": "State the milestone reached.",
     "no_reason": "Say in the note why the work went back or stopped.",
@@ -56,6 +60,7 @@ class SubmitProgress(Submission):
     """The state of some projects of one budget year on one day."""
 
     kind = "submitted_progress"
+    # The sender's idempotency key.
     key: str
     year_id: int
     as_of: dt.date
@@ -93,6 +98,7 @@ class SubmitProgress(Submission):
 
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        """Describe the current status of each project, which the entries would overwrite."""
         statuses = reported_statuses(uow.session, [self.year_id], day_of(uow.now))
         current_statuses = (statuses.get(entry.project_id) for entry in self.entries)
         return [

@@ -1,7 +1,8 @@
 """Queries for the planning data that a service account can read.
 
-The access rules of the web interface apply, limited to the account's unit and the units below it. An account never
-reads working copies.
+A service account (`Caller`) is another system's access to the API. The access rules of the web interface apply, limited
+to the account's unit and the units below it. An account reads only sealed editions, which are the frozen versions of a
+plan, and never the working copy that planners edit.
 """
 
 from __future__ import annotations
@@ -48,6 +49,7 @@ def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
 def editions_of(session: Session, caller: Caller, document: Document) -> dict[int, tuple[Edition, PlanFile | None]]:
     """Return the readable sealed editions of a visible plan by number, each with its content file if it has one."""
     reader = reader_of(_equivalent_position(caller), document)
+    # An account has no open tasks that give access to more editions, so the callback returns an empty tuple.
     edition_ids = find_readable_editions(session, document, reader, tuple).editions
     files = {
         edition.id: file
@@ -75,9 +77,13 @@ def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str =
 
 
 def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
-    """Hide from a plan's partner which other office is asked for its opinion, by naming only the province."""
+    """Hide from a plan's partner which other office is asked for its opinion, by naming only the province.
+
+    A partner is an organisation that contributes to the plan or is consulted on it.
+    """
     if (work_item.process_id, work_item.element_id) != OPINING or work_item.unit == caller.unit:
         return work_item
+    # The business key is `cycle/unit`. Access depends on the plan's unit, not on the office that has the task.
     reader = reader_of(_equivalent_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2]))
     return work_item if reader in SPEAKER_NAME_READERS else replace(work_item, unit=work_item.home)
 
@@ -104,6 +110,7 @@ def measure_of(session: Session, caller: Caller, measure_id: int) -> Measure:
 
 
 def _is_office(caller: Caller) -> bool:
+    """Return whether the account belongs to an office within a province."""
     return province_of(caller.unit) not in {None, caller.unit}
 
 

@@ -1,4 +1,7 @@
-"""Stores a service account's drafts as approval requests, once for each idempotency key."""
+"""Stores the data that a service account submits as an approval request, once per idempotency key.
+
+A service account is another system's access to the API. Its submission stays a draft until a planner confirms it.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +50,7 @@ class Submission(Command):
     """A draft from another system. It is recorded in the name and with the rights of the planner who confirms it."""
 
     from_system = True
+    # The sender's idempotency key.
     key: str
     entries: Sequence[object]
 

@@ -1,4 +1,8 @@
-"""Finds the service account behind a token or an actor, and the units that it sees."""
+"""Finds the service account behind a token or an actor, and the units that it sees.
+
+A service account is another system's access to the API. It belongs to one unit (an area or an office), and its scopes
+name the kinds of operation that it may perform.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ class Caller:
     processes: frozenset[str]
     job_types: frozenset[str]
     messages: frozenset[str]
+    # whom to contact about the account, as free text
     responsible: str
     expires_at: dt.datetime
 
@@ -94,6 +99,7 @@ def units_of(session: Session, caller: Caller) -> frozenset[str] | None:
     if caller.is_national:
         return None
     areas = {caller.unit}
+    # The account's unit is above the provinces: a cluster or a region.
     if province_of(caller.unit) is None:
         areas.update(provinces_around(caller.unit))
         areas.update(code for code, cluster in clusters().items() if cluster.region == caller.unit)

@@ -1,4 +1,7 @@
-"""Creates and revokes service accounts, and issues their tokens."""
+"""Creates and revokes service accounts, with which other systems use the API, and issues their tokens.
+
+Creating an account is subject to two-person approval, in which a second person confirms the request.
+"""
 
 from __future__ import annotations
 
@@ -40,11 +43,13 @@ class AddServiceAccount(ChangeCommand[ServiceAccount]):
     """Create an account without a token, so that no secret is stored in the request or shown to its approver."""
 
     kind: ClassVar[str] = ACTION
+    # the actions that an approval of this command permits
     covers: ClassVar[tuple[str, ...]] = (ACTION,)
 
     name: str
     unit: str
     scopes: tuple[str, ...]
+    # whom to contact about the account, as free text
     responsible: str
     last_day: dt.date
     processes: tuple[str, ...] = ()

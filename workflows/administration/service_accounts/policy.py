@@ -1,7 +1,8 @@
 """Decides what service accounts may do. The engine asks this policy, so the rules hold for every entry point.
 
-Among other rules, a service account may send user tasks only to its instance's unit and to units above or below it,
-unless the account is a national one.
+A service account is another system's access to the API. It must not interfere with the statutory processes, which are
+the planning processes that ship with the product. The tenant of a process instance is the unit (area or office) to
+which it belongs. An account that is not national may send user tasks only to that unit and to units above or below it.
 """
 
 from __future__ import annotations
@@ -147,11 +148,12 @@ class ServiceAuthority(Authority):
         if scope == "deploy":
             _check_deployment(caller, target)
             return
-        is_new = scope in {"start", "messages"}
-        if is_new and not all(target.tenants or [None]):
+        may_start_instance = scope in {"start", "messages"}
+        if may_start_instance and not all(target.tenants or [None]):
             raise NotAuthorized("A service account must name the unit for which it acts.")
         _check_units(session, caller, target)
-        checked_processes = target.processes if is_new else target.processes[:1]
+        # For an existing instance, the first process is its own and the others are its callers.
+        checked_processes = target.processes if may_start_instance else target.processes[:1]
         _check_listed(caller.processes, [process.id for process in checked_processes], "process")
         if scope == "jobs":
             _check_job(caller, act, target)
@@ -173,11 +175,13 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
     """Refuse a command whose tenants or unit variables are outside the account's units."""
     if caller.is_national:
         return
+    # None stands for "all tenants", which is never among the account's units.
     other_units = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
     if other_units and other_units.difference(units_of(session, caller) or ()):
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
         is_unit = session.get(Unit, code) is not None
+        # An office may name its own province, whose code is the prefix of the office's code.
         if not can_see_unit(session, caller, code) and is_unit and not caller.unit.startswith(f"{code}-"):
             raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
 
@@ -200,11 +204,13 @@ def _check_job(caller: Caller, action: str, target: CommandTarget) -> None:
         raise NotAuthorized(refusal)
     _check_listed(caller.job_types, [target.name], "job type")
     if not target.processes:
+        # No specific job is named yet. "*" stands for a request to fetch the jobs of all processes.
         _check_listed(caller.processes, ["*"] if target.process_ids is None else target.process_ids, "process")
         return
     if target.element_id in _reserved_steps(target.processes[0]):
         raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
     element = target.processes[0].elements.get(target.element_id)
+    # With `brings_all`, every result becomes a variable despite the output mappings.
     is_mapped = action == "finish_job" and element is not None and element.outputs and not element.brings_all
     if (
         target.variables
@@ -272,6 +278,7 @@ def _reserved_steps(process: Process) -> set[str]:
 
 
 def _check_listed(allowed: frozenset[str], names: Iterable[str], kind: str) -> None:
+    """Refuse names that are not in the account's list. An empty list allows every name."""
     if allowed and (unlisted_names := set(names) - allowed):
         raise NotAuthorized(
             f"The {kind} {min(unlisted_names)!r} is not in the account's list: {', '.join(sorted(allowed))}."

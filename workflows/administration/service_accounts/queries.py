@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.core.calendar import day_of
 
-OPERATOR_PREFIX: Final = "operator:"  # marks a system account in `created_by` and `revoked_by`
+# precedes the server operator's login name in `created_by` and `revoked_by`
+OPERATOR_PREFIX: Final = "operator:"
 
 
 def list_accounts(session: Session, *, limit: int, before: int | None = None) -> Sequence[ServiceAccount]:

@@ -1,4 +1,9 @@
-"""Identifies the statutory processes, and detects how another process could affect them."""
+"""Identifies the statutory processes, and detects how another process could affect them.
+
+The statutory processes are the planning processes that ship with the product. A service account (another system that
+uses the API) must not reach them through a call, message, signal, job type or business key. A diagram gives such a name
+either as fixed text or as an expression in FEEL, the expression language.
+"""
 
 from __future__ import annotations
 
@@ -15,11 +20,13 @@ from workflows.core.process_ids import SHIPPED
 from workflows.processes.definitions import bundle
 
 _QUOTED: Final = re.compile(r'"([^"]+)"')
+# A string literal at the start of an expression, followed by `+` or by nothing.
 _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(\+|\Z)')
 _PLAN_KEY: Final = re.compile(r"FY\d+-(NEW|REV|ACT|REG\d+)(/.*)?")
 
 STATUTORY: Final = frozenset(SHIPPED)
 DECISION_PREFIX: Final = "saanphaen-"
+# Returns all deployed versions of the given process IDs.
 Versions = Callable[[Collection[str]], Sequence[Process]]
 
 
@@ -78,7 +85,11 @@ def call_refusal(process: Process, key: str | None) -> str:
 
 
 def process_refusal(process: Process, events: Collection[str], *, isolated: bool = True) -> str:
-    """Return how a process could itself affect statutory work and how to fix that, or an empty string."""
+    """Return how a process could itself affect statutory work and how to fix that, or an empty string.
+
+    `events` are the names of the statutory messages and signals. `isolated` means that the engine checks the instance's
+    computed calls and job types at run time, so they need not be refused here.
+    """
     subject = f"The process {process.id!r}"
     if is_statutory(process.id):
         return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
@@ -111,7 +122,7 @@ def _fixed_prefix(name: Expression) -> tuple[str, bool]:
 
 
 def calls_of(process: Process) -> list[Expression]:
-    """Return the IDs of the processes that a process calls."""
+    """Return the expressions that give the IDs of the processes that a process calls."""
     return [element.call.process_id for element in process.elements.values() if element.call]
 
 

@@ -1,4 +1,8 @@
-"""Demo data: Lampang's action plan, whose proposals are waiting to be ranked."""
+"""Demo data: Lampang's action plan, whose proposals are waiting to be ranked.
+
+An action plan is a province's ranked budget request for one fiscal year, and its envelope is the amount that the
+province can expect. `UNIT` is Lampang, and `NESDC` is the position of the national planning agency.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ from workflows.simulation.replay.fy2570 import NESDC
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.sample_plans import Round, SamplePlan, SampleSpec, invented_uid, load_sample
 
+# a fiscal year of the Buddhist Era
 _YEAR: Final = 2571
 KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
 
@@ -40,12 +45,15 @@ def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         propose(uow, KEY, annual_spec["proposals"])
         _override_checks(uow, annual_spec["proposals"])
-        (call,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
-        uow.tasks.complete(call.id, {"asks_agencies": False})
+        (call_for_proposals,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
+        uow.tasks.complete(call_for_proposals.id, {"asks_agencies": False})
 
 
 def propose(uow: UnitOfWork, plan_key: str, proposals: SampleSpec) -> None:
-    """Enter invented proposals in rank order."""
+    """Enter invented proposals in rank order.
+
+    A proposal with a `name` is a new project. The others are copied from the five-year plan.
+    """
     new_proposals = {key: spec for key, spec in proposals.items() if "name" in spec}
     propose_from_plan(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new_proposals])
     with writing(uow, plan_key) as working_copy:

@@ -1,4 +1,8 @@
-"""Demo data: Lampang's budget for the current fiscal year, with spending and progress reports."""
+"""Demo data: Lampang's budget for the current fiscal year, with spending and progress reports.
+
+The screening result Y1 means that a project is funded, and Y2 that it is a reserve. Committed money is under contract
+but not yet paid, and a leftover is money that a project no longer needs. Amounts are stored in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 
@@ -29,6 +33,7 @@ from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.sample_plans import Round, SampleSpec, invented_uid, load_sample, offices_of
 
+# "Invented data"
 _SOURCE: Final = "ข้อมูลสมมติ"
 _TARGETS: Final = {"paid": (25, 50, 75, 95), "used": (40, 65, 85, 100)}  # percentages by quarter
 _PERCENTS: Final = {Milestone.STARTED: 25, Milestone.HALF: 60, Milestone.FINISHED: 100}
@@ -54,6 +59,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
         _record_money(uow, year, funded)
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _set_targets(uow, year)
+        # Show the year's figures to the public.
         release_year(uow, year.id)
 
 

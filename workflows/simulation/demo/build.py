@@ -1,6 +1,10 @@
 """Builds the demo data: a planning cycle in progress for the cluster NU1.
 
-The data is created by the same services as real work, on a simulated clock that runs up to the present.
+The data is created by the same services as real work, on a simulated clock that runs up to the present. A `Player` runs
+a script of dated scenes, each of which completes a task or changes a plan's data.
+
+A cluster is a group of provinces with a joint plan. NU1 consists of Chiang Mai (TH-50), Lamphun (TH-51), Lampang
+(TH-52) and Mae Hong Son (TH-58), which is late in the demo. Fiscal years are in the Buddhist Era.
 """
 
 from __future__ import annotations
@@ -201,15 +205,15 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _criteria_scenes(today)
     for unit in PROVINCES:
         yield from _scenes_until_survey(today, unit, store)
-    for unit, drafted in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
-        yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=FILES_WITHOUT_FORMS)
+    for unit, draft_offset in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
+        yield Scene(at=_moment(today, draft_offset), key=f"{CYCLE}/{unit}", element="draft", upload=FILES_WITHOUT_FORMS)
     yield from _content_scenes(today)
     yield from _offer_scenes(today)
     yield from _catalogue_scenes(today)
     yield from _consultation_scenes(today)
     yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", action=add_replies)
-    heard_on = [_moment(today, days) for days in range(-4, 0)]
-    yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
+    opinion_times = [_moment(today, days) for days in range(-4, 0)]
+    yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", opinion_times, due=_workday(today, 4))
     yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=hearing.send_late_opinion)
 
 
@@ -236,15 +240,17 @@ def _offer_scenes(today: dt.date) -> Iterator[Scene | Writing]:
 
     Answering and consolidating the offers is left to the demo's visitor.
     """
-    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
+    for unit, offer_offset in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
         plan = load_sample(unit)
         names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
-        yield Writing(at=_moment(today, sent), key=f"{CYCLE}/{unit}", action=plan_content.offer_shared)
-        yield _scene(today, sent, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"])
+        yield Writing(at=_moment(today, offer_offset), key=f"{CYCLE}/{unit}", action=plan_content.offer_shared)
+        yield _scene(
+            today, offer_offset, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"]
+        )
 
 
 def _catalogue_scenes(today: dt.date) -> Iterator[Writing]:
-    """Yield the scenes in which Lampang cites a provisional value that is revised after sealing."""
+    """Yield the scenes in which Lampang cites a provisional value, which changes after its draft is frozen."""
     key = f"{CYCLE}/{demo_data.UNIT}"
     yield Writing(at=_moment(today, -3), key=key, action=partial(demo_data.fill_catalogue, today=today))
     yield Writing(at=_moment(today, -3), key=key, action=demo_data.link_indicators)
@@ -375,6 +381,7 @@ def _consultation_scenes(today: dt.date) -> Iterator[Scene]:
 
 
 def _scene(today: dt.date, days: int, unit: str, element: str, **variables: object) -> Scene:
+    """Return a scene that completes a task of a unit's plan, `days` working days from today."""
     return Scene(at=_moment(today, days), key=f"{CYCLE}/{unit}", element=element, variables=variables)
 
 

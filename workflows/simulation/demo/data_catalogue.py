@@ -1,4 +1,8 @@
-"""The demo's data catalogue. Its numbers are invented, and its periods follow the day on which the demo is loaded."""
+"""Fills the demo's data catalogue, a province's collection of statistics, from `data_catalogue.toml`.
+
+Each entry (`spec`) of that file describes one measure, which is something that is counted, and lists its values. The
+numbers are invented, and their periods follow the day on which the demo is loaded.
+"""
 
 from __future__ import annotations
 
@@ -31,9 +35,11 @@ from workflows.simulation.replay.sample_plans import invented_uid
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# Lampang
 UNIT: Final = "TH-52"
 REQUEST_UNIT: Final = "TH-58"
 """The province whose agricultural office has not yet answered the data request."""
+# The indicator that the demo's guided tour shows.
 TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
 SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
 _ORIGIN: Final = ObservationOrigin(Channel.MANUAL, SOURCE, invented=True)
@@ -61,7 +67,7 @@ def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
 def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: dict[str, str]) -> None:
     """Record the measures that the pending data request asks for.
 
-    The office that owns each measure is added to `asked` under the measure's ID.
+    The office that owns each measure is added to `owner_by_measure_id`.
     """
     for key in _REQUESTED:
         spec = {**_specs()[key], "values": [number // 3 for number in _specs()[key]["values"][:-1]], "behind": 1}
@@ -125,13 +131,18 @@ def _add_demo_measure(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *
 
 
 def _periods(spec: _Spec, today: dt.date) -> list[str]:
-    """Return the period of each value in the specification, oldest first."""
+    """Return the period of each value in the specification, oldest first.
+
+    The key `behind` moves the last value that many periods back, and `every` is the number of periods from one value to
+    the next.
+    """
     kind = spec.get("kind", PeriodKind.YEAR)
     last = shift_period(period_containing(today - dt.timedelta(days=90), kind), kind, -1 - spec.get("behind", 0))
     return [shift_period(last, kind, -back * spec.get("every", 1)) for back in reversed(range(len(spec["values"])))]
 
 
 def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observation]:
+    """Return a measure's totals with their breakdowns. A string in place of a number marks a missing value."""
     rows = []
     periods = _periods(spec, today)
     for period, value in zip(periods, spec["values"], strict=True):
@@ -159,6 +170,7 @@ def _other_areas(spec: _Spec, period: str, total: Decimal) -> Iterator[tuple[str
     from geothai import districts
 
     def percent(area: str) -> int:
+        """Return an arbitrary but repeatable percentage from 70 to 140."""
         return 70 + zlib.crc32(f"{spec['name']}{area}".encode()) % 67 + zlib.crc32(f"{area}{period}".encode()) % 5
 
     if "districts" in spec.get("areas", ()):

@@ -14,10 +14,12 @@ from workflows.simulation.replay.people import PROVINCES
 
 _THAI_LETTER: Final = re.compile("[ก-๎]")
 _PHRASE_END: Final = re.compile(r"[ก-๎]+|[0-9A-Za-z]+|\S")
+# The reference number of an official letter, which is not translated.
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2} [\d.]+/(?:ว )?\d+")
 _ELLIPSIS: Final = re.compile(r"\s*(?:…|\.\.\.)$")
 _MAX_PHRASE_LENGTH: Final = 300
 _MIN_EXCERPT_LENGTH: Final = 15
+# "in order to"
 _PURPOSE: Final = "เพื่อ"
 _SEPARATOR: Final = " · "
 

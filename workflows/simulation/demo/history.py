@@ -1,4 +1,9 @@
-"""The demo's invented timings: a slow committee, two returns, and tasks that wait before somebody claims them."""
+"""Adds invented delays to the demo's script, so that the timing reports have something to show.
+
+Committees are slow, two documents are returned for correction, and tasks wait before somebody claims them. The script
+is a list of dated scenes, each of which is one action on a plan. The provinces are Chiang Mai (TH-50), Lamphun (TH-51),
+Lampang (TH-52) and Mae Hong Son (TH-58).
+"""
 
 from __future__ import annotations
 
@@ -53,6 +58,7 @@ def with_claims(
 
 
 def _with_slow_committee(year: PlanYear) -> PlanYear:
+    """Widen the gap between a province's consultation and its committee's decision."""
     unit = year.key.rpartition("/")[2]
     year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
     if unit == "TH-50":

@@ -1,4 +1,8 @@
-"""Writes the invented chapters of the demo's plan book from `plan_book.toml`."""
+"""Writes the invented chapters of the demo's plan book from `plan_book.toml`.
+
+The plan book is the whole plan as one printable document. A chapter consists of blocks, such as paragraphs and tables.
+A run is a piece of text with one format, and a live block is a chart, map or table that follows its data.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
     """Extend the chapters that the plan took over from last year."""
     with writing(uow, plan_key) as working_copy:
         content = working_copy.content()
+        # The answers from completed tasks that no chapter contains yet, as blocks.
         answers = waiting_answers(uow, working_copy.document, content)
         for number, chapter in numbered_chapters(content):
             existing_blocks = {**answers, "last_year": list(chapter.body.blocks)}
@@ -86,6 +91,7 @@ def _build_blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
 
 
 def _cell(spec: str | list[Any], *, is_header: bool) -> Cell:
+    """Build a table cell from a text, or from a list of its text, row span and column span."""
     parts: list[Any] = [spec, 1, 1] if isinstance(spec, str) else spec
     text, rowspan, colspan = parts
     if is_header:

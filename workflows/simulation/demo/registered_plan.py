@@ -1,4 +1,7 @@
-"""Demo data: the first edition of Lampang's plan, registered from an invented letter."""
+"""Demo data: the first edition of Lampang's plan, registered from an invented approval letter.
+
+Registering enters a plan that was approved outside the application.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""The planning stages of the simulation.
+"""The planning stages of the simulation that follows one province through the life of a plan.
 
-The installation serves one province, so national decisions arrive by letter.
+The development plan covers five years, and the action plan is the budget request for one of them. The installation
+serves one province, so national decisions arrive by letter and a planner records them.
 """
 
 from __future__ import annotations
@@ -40,6 +41,7 @@ from workflows.simulation.replay.script import Scene, at
 
 PLAN: Final = f"{fy2570.CYCLE}/{UNIT}"
 ACTION_PLAN: Final = f"{action_cycle(YEAR).code}/{UNIT}"
+# The keys of the sample projects that the action plan proposes.
 _PROJECTS: Final = ("p1", "p7", "p8", "p21")
 
 
@@ -72,6 +74,7 @@ def action_plan(simulation: Simulation) -> None:
     with simulation.acting() as uow:
         document = get_document(uow.session, ACTION_PLAN)
         activities = get_submission(uow.session, document).activities
+        # The screening result Y1 means that the request is supported.
         record_results(
             uow, document.id, {uid: as_requested(activity, Y1) for uid, activity in activities.items()}, source=SOURCE
         )
@@ -106,6 +109,7 @@ def _open_cycle(simulation: Simulation, day: str, year: int, kind: CycleKind, fi
 
 
 def _approve_and_announce(simulation: Simulation, day: str) -> None:
+    """Record the Cabinet's approval from a letter, have a second person confirm it, and announce the plan."""
     simulation.go_to(day)
     task = simulation.task("record_letter")
     scan = Attachment("หนังสือแจ้งมติ.pdf", simulation.store.put(BytesIO(sample_pdf(day))))

@@ -1,4 +1,8 @@
-"""The stages of the fiscal year: its budget, a partnership, four quarters, a change and the evaluation."""
+"""Simulates one province's fiscal year: budget, partnership, quarterly reports, a change and evaluation.
+
+The money is recorded in statements, which are dated lists of budget lines. Committed money is under contract but not
+yet paid.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ from workflows.simulation.replay.participation import partnerships
 
 
 def budget(simulation: Simulation) -> None:
-    """Record the bill, the act and the allotment, which fund every request."""
+    """Record the budget bill, the budget act and the allotment, each of which funds every request."""
     for day, kind in (
         ("2026-06-04", StatementKind.BILL),
         ("2026-10-02", StatementKind.ACT),
@@ -102,9 +106,9 @@ def _report_quarter(simulation: Simulation, day: str, milestone: Milestone, *, p
         year_id = _year_id(uow)
         lines: list[NewLine] = []
         answers: dict[str, dict[str, str]] = {}
-        position = load_year_position(uow.session, year_id)
+        balances = load_year_position(uow.session, year_id)
         for activity in activities_of(uow.session, year_id).values():
-            amount = position.of(activity.id).budget or 0
+            amount = balances.of(activity.id).budget or 0
             spent = amount * paid // 100
             contracted = amount * committed // 100
             lines.append(NewLine(activity.name, amount, shares={activity.id: amount}, paid=spent, committed=contracted))

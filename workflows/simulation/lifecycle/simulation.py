@@ -28,9 +28,11 @@ from workflows.simulation.replay.player import Player, SceneImpossible
 from workflows.simulation.replay.report import StepLine
 from workflows.simulation.replay.script import ReschedulingScene, Scene, Writing, at
 
+# a fiscal year of the Buddhist Era
 YEAR: Final = 2570
 PLANNER: Final = planner_of(UNIT)
 SECRETARY: Final = group("province_committee", UNIT)
+# "Invented data"
 SOURCE: Final = "ข้อมูลสมมติ"
 _QUERY_LIMIT: Final = 1_000
 
@@ -43,6 +45,7 @@ class Simulation:
         self.clock = clock
         self.store = store
         self._player = Player(engine, clock=clock, cast=partial(office_holder, engine), store=store)
+        # Who closed a task through `working_on` instead of its form, by task ID.
         self._closed_by_command: dict[str, Actor] = {}
         self._reported: set[str] = set()
 
@@ -83,6 +86,7 @@ class Simulation:
         if "document_number" in answers:
             answers["document_date"] = self.today
         self.engine.complete(task.id, answers, self.actor(task.candidate_groups[0]), outcome=outcome)
+        # Render the official forms that this step has queued.
         FormRenderer(self.engine, site="").print_due()
 
     def meet(self, day: str, element: str) -> None:
@@ -133,6 +137,7 @@ class Simulation:
         if task.ended_at is None:
             raise SceneImpossible(f"The task {task.element_id} is still open after its command.")
         actor, outcome = self._completion(task)
+        # An actor's capacity is the position in which they acted.
         position = actor.capacity or task.candidate_groups[0]
         with self.engine.reading() as read:
             deadline = read.session.scalar(select(TaskDeadline).filter_by(task_id=int(task.id)))
@@ -149,6 +154,7 @@ class Simulation:
                 done=task.ended_at,
                 working_days_late=(deadline.working_days_late or 0) if deadline else 0,
                 outcome=outcome,
+                # the date is invented
                 assumed=True,
             )
 

@@ -1,5 +1,9 @@
 """Replays the plan revision of fiscal year 2570 for the cluster NU1 and its four provinces.
 
+The cluster is a group of provinces with a joint plan: Chiang Mai (TH-50), Lamphun (TH-51), Lampang (TH-52) and Mae Hong
+Son (TH-58). The replay plays a script of scenes, each of which is one dated action of an office. Years such as 2568 are
+in the Buddhist Era (2568 is 2025).
+
 These dates are real: the criteria were approved on 22 May 2568, and plans were due on 31 July 2568. On 19 August, after
 that deadline had passed, it was extended to 30 September 2568. The central team's screening lasted until October 2568.
 Every other step has a plausible date and is marked as `assumed`.
@@ -41,6 +45,7 @@ if TYPE_CHECKING:
     from engine import ProcessEngine
 
 CYCLE = "FY2570-REV"
+# the position (role@unit) of the national planning agency
 NESDC = "nesdc@TH"
 OPENED = at("2025-05-06", "09:00")
 _CALENDAR = {
@@ -193,8 +198,9 @@ _EXTENSION_ORDER = "มติคณะรัฐมนตรี 19 สิงห�
 def script(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene]:
     """Return the scenes of the year. The editions have uploaded files but no structured content."""
     scenes: list[Scene | ReschedulingScene] = list(_criteria_scenes())
-    for year in years:
-        scenes += scenes_of(year)
+    for timeline in years:
+        scenes += scenes_of(timeline)
+    # The cluster accepts an addendum, which is the input that the late province sent after the cut-off date.
     scenes.append(
         Scene(
             at=at("2025-07-22", "09:00"),
@@ -248,6 +254,7 @@ def with_content(steps: Iterable[Scene | ReschedulingScene]) -> list[Scene | Res
             scenes.append(replace(scene, upload=FILES_WITHOUT_FORMS))
         elif scene.plan is not None:
             unit = scene.plan.rpartition("/")[2]
+            # A pin is a reviewer's remark on one part of the plan.
             pins = {invented_uid(unit, key): remark for key, remark in load_sample(unit).get("pins", {}).items()}
             scenes.append(replace(scene, pins=pins))
         else:

@@ -1,4 +1,8 @@
-"""Does the planners' work in the opinion register, so that a script can complete their tasks."""
+"""Answers the opinions from a plan's consultation, so that a script can complete the planners' tasks.
+
+In each round of consultation, the planners sort the opinions into groups by subject (`on_what`) and answer each group.
+For an accepted group they also record an effect, which says what changed in the plan.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Scenes in which a province receives the demo's invented opinions and its planners answer them."""
+"""Scripted scenes in which a province receives invented opinions on its draft plan and answers them.
+
+The opinions come from `plans/<unit>-opinions.toml`, which arranges them in topics. A topic lists its opinions under
+`said`, and its other keys say what happens to them. A round is one period of consultation, and a receipt is the secret
+code with which a sender follows or withdraws an opinion.
+"""
 
 from __future__ import annotations
 
@@ -29,6 +34,7 @@ from workflows.simulation.replay.script import ReschedulingScene, Scene, Writing
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# Chiang Mai
 UNIT: Final = "TH-50"
 
 
@@ -37,6 +43,7 @@ def with_last_year(
 ) -> Iterator[Scene | ReschedulingScene | Writing]:
     """Yield a script with last year's public opinions, their answers and their effects on the plan added."""
     topics = load_sample(f"{unit}-opinions")["last_year"]
+    # `ANSWERING` is a pair of a process ID and an element ID.
     action_before_step = {ANSWERING[1]: _process_opinions, AMENDING.element_id: _record_effects}
     for scene in script:
         if isinstance(scene, Scene) and scene.key.endswith(unit):
@@ -99,6 +106,7 @@ def _receive_opinions(uow: UnitOfWork, key: str, lines: Sequence[tuple[SampleSpe
 def _submit_public_opinion(
     uow: UnitOfWork, round_: Round, topic: SampleSpec, opinion: manual_entry.EnteredOpinion, code: str | None = None
 ) -> None:
+    """Submit an opinion as the public site would, from a new device and with the receipt `code` if given."""
     code = code or receipts.code_from(secrets.token_bytes())
     device_id = secrets.token_hex(8)
     new_opinion = NewOpinion(
@@ -111,12 +119,13 @@ def _submit_public_opinion(
         about=_subject_uid(round_, topic),
         once=device_id,
     )
+    # To hold an opinion for moderation, pretend that it lacks its proof of work, unless it contains personal data.
     doubt = Doubt.NO_WORK if topic.get("held") and not SCREENING.kinds_in(opinion.text) else None
     source = SubmissionSource(device_id, f"network of {device_id}", max_per_sender=1, max_same_text=2)
-    envelope = public_submission.SubmissionContext(
+    context = public_submission.SubmissionContext(
         code=code, source=source, doubt=doubt, grace=dt.timedelta(), may_wait=True, contact=None
     )
-    public_submission.submit_opinion(uow.session, round_, new_opinion, envelope)
+    public_submission.submit_opinion(uow.session, round_, new_opinion, context)
     if topic.get("withdrawn"):
         public_submission.withdraw(uow.session, *public_submission.get_by_receipt(uow.session, code, locked=True))
 

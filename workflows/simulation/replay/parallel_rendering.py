@@ -1,4 +1,8 @@
-"""Renders the official forms in other processes while a script continues."""
+"""Renders a plan's official forms in other processes while a replay script continues.
+
+The forms are generated when an edition of the plan is sealed, which means frozen for submission. A `Printing` is the
+queued request to render them, and a `Manuscript` holds the data that they show.
+"""
 
 from __future__ import annotations
 
@@ -41,11 +45,11 @@ class ParallelRenderer(FormRenderer):
                 manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
                 if manuscript.annual:  # `finish` renders action plans
                     continue
-                for form in Format:
+                for file_format in Format:
                     future = self._pool.submit(
-                        render_forms, form, manuscript.file, manuscript.imprint, manuscript.styles[0]
+                        render_forms, file_format, manuscript.file, manuscript.imprint, manuscript.styles[0]
                     )
-                    self._results[file_id, form] = future
+                    self._results[file_id, file_format] = future
 
     def finish(self, plan_key: str | None = None) -> None:
         """Wait for the files of one plan, or of all plans, and store them."""

@@ -31,7 +31,9 @@ from workflows.organization.units import add_unit, seed_units
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
+# a cluster, which is a group of provinces with a joint plan
 NU1: Final = "NU1"
+# Chiang Mai, Lamphun, Lampang, Mae Hong Son
 PROVINCES: Final = ("TH-50", "TH-51", "TH-52", "TH-58")
 LOCAL: Final = "local_government"
 _BANGKOK: Final = dt.timezone(dt.timedelta(hours=7))
@@ -63,6 +65,8 @@ class _InventedPerson:
 
 @dataclass(frozen=True, slots=True)
 class _InventedActingOrder:
+    """An official order that lets a substitute do the work of another position."""
+
     person: str
     position: str
     kind: ActingKind
@@ -144,6 +148,7 @@ def people() -> list[str]:
 
 
 def _seed_partners(session: Session, unit: str) -> None:
+    """Create the offices and organisations that supply data for a province's plan or are consulted on it."""
     province = provinces()[unit]
     add_unit(
         session,

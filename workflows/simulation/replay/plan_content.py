@@ -1,4 +1,8 @@
-"""Scripted actions that write the content of plans, with the commands that the web interface uses."""
+"""Scripted actions that write the content of plans, with the commands that the web interface uses.
+
+The content comes from sample files, which divide it into rounds of writing (`Round`). A plan's key has the form
+`cycle/unit`, and its working copy is its editable state.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +54,7 @@ def seed_references(session: Session, now: dt.datetime) -> None:
 def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True) -> None:
     """Start a plan from the last announced plan, and write the sample content of the round `until`.
 
-    If there is no earlier plan, write all rounds up to `until`. With `looks_at_all`, mark all content as reviewed.
+    If there is no earlier plan, write all rounds up to `until`. With `mark_reviewed`, mark all content as reviewed.
     """
     is_carried = can_carry_over(uow.session, get_document(uow.session, key))
     if is_carried:
@@ -104,7 +108,7 @@ def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
 
 
 def _write_sample_content(working_copy: WorkingCopy, until: Round, *, whole: bool) -> None:
-    """Write the sample content of the round `until`, or with `whole` that of all rounds up to it."""
+    """Write the sample content of the round `until`, or with `all_rounds` that of all rounds up to it."""
     titles = chapters_for(working_copy.frame)
     uid_by_title = {section.body.name: section.uid for section in working_copy.content().every(Section)}
     plan = SamplePlan(working_copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})

@@ -1,4 +1,8 @@
-"""Plays a script. For each scene, it advances the clock and completes the task as the position's holder."""
+"""Plays the script of the demo or of a replay on the real engine.
+
+A script is a list of dated scenes. For each scene, the player advances the simulated clock and acts as the person who
+holds the responsible position. Most scenes complete a task. Others claim a task, edit a plan or move a due date.
+"""
 
 from __future__ import annotations
 
@@ -118,6 +122,7 @@ class Player:
 
     def _complete(self, scene: Scene) -> Sequence[StepLine]:
         if scene.element in DECIDING:
+            # Whoever decides on a plan needs its rendered forms.
             self._renderer.finish(scene.key)
         task = self._find_task(scene)
         performer = self._cast(scene.office or task.candidate_groups[0], scene.at)
@@ -128,7 +133,8 @@ class Player:
             variables["outcome"] = scene.outcome
         if scene.comment is not None:
             variables["comment"] = scene.comment
-        # Otherwise the form has rows.
+        # If `unanswered` is a count, the opinions are answered in their register. Otherwise the form has a row for
+        # each.
         if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:
             with self._engine.unit_of_work(performer.actor) as uow:
                 answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
@@ -146,6 +152,7 @@ class Player:
 
         Scripts omit this step, because older diagrams lack it.
         """
+        # `ANSWERING` and `PUBLISHING` are pairs of a process ID and an element ID.
         is_ready = scene.element in {ANSWERING[1], AMENDING.element_id}
         if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
             return ()
@@ -160,6 +167,7 @@ class Player:
             scene.action(uow, scene.key)
 
     def _pin_remarks(self, scene: Scene, task: Task, actor: Actor) -> None:
+        """Attach a reviewer's remarks to individual parts of the plan."""
         with self._engine.unit_of_work(actor) as uow:
             document = get_document(uow.session, scene.plan or scene.key)
             edition = edition_content(uow, document.plan_key)
@@ -200,17 +208,18 @@ class Player:
         """
         if "invitations" in variables:  # the form proposes whom to invite; the script adds its own
             variables["invitations"] = [*rows(task.variables.get("suggested")), *rows(variables["invitations"])]
-        for name, source, key in (
+        for answer_variable, rows_variable, identifying_field in (
             ("attendance", "invited", "name"),
             ("answers", "unanswered", "text"),
             ("outcomes", "plans", "unit"),
         ):
-            script_answers = variables.get(name)
+            script_answers = variables.get(answer_variable)
             if isinstance(script_answers, Mapping):
-                task_rows = rows(task.variables.get(source))
+                task_rows = rows(task.variables.get(rows_variable))
                 defaults = mapping(script_answers.get("*"))
-                variables[name] = [
-                    {**row, **defaults, **mapping(script_answers.get(text(row, key)))} for row in task_rows
+                variables[answer_variable] = [
+                    {**row, **defaults, **mapping(script_answers.get(text(row, identifying_field)))}
+                    for row in task_rows
                 ]
 
     def _upload(self, scene: Scene, actor: Actor) -> int:
@@ -263,10 +272,10 @@ class Player:
         with self._engine.reading() as read:
             step = read.session.scalar(select(PlanStep).where(PlanStep.task_id == task.id))
             assert step is not None
-            original = step.original_due
+            original_due = step.original_due
             due = step.due
-            late = step.working_days_late or 0
-            done = step.done_at or self._clock.now()
+            days_late = step.working_days_late or 0
+            done_at = step.done_at or self._clock.now()
             plan = scene.plan or scene.key
             subject_by_key = subjects(read.session, [plan])
         plan_unit = plan.rpartition("/")[2] if plan in subject_by_key and subject_by_key[plan].plan_key else NATION
@@ -281,10 +290,10 @@ class Player:
                 name=task.name,
                 actor=performer.name,
                 capacity=performer.capacity,
-                due_original=original,
+                due_original=original_due,
                 due=due,
-                done=done,
-                working_days_late=late,
+                done=done_at,
+                working_days_late=days_late,
                 outcome=outcome or None,
                 assumed=scene.assumed,
             )

@@ -17,12 +17,15 @@ class StepLine:
     step: str
     name: str
     actor: str
+    # the title of the position in which the actor worked
     capacity: str
+    # the due date before any rescheduling
     due_original: dt.datetime | None
     due: dt.datetime | None
     done: dt.datetime
     working_days_late: int
     outcome: str | None
+    # whether the date is invented instead of historical
     assumed: bool
 
     def as_json(self) -> dict[str, object]:
@@ -47,7 +50,9 @@ class ReplayResult:
     """All steps of a replay, the final state of each instance and the result of verifying the audit log."""
 
     steps: tuple[StepLine, ...]
+    # each instance's final state
     instances: dict[str, str]
+    # the number of audit entries that were checked
     entries: int
     verified: bool
 

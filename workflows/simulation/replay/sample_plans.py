@@ -49,6 +49,7 @@ from workflows.plans.content.objects.values import (
 from workflows.plans.content.storage.working_copy import uid_of
 
 FOLDER: Final = Path(__file__).with_name("plans")
+# the code of the hierarchy of regional targets with which plans align
 TREE: Final = "region"
 _FIRST_MEASURED: Final = 2023  # the year of the first value in an indicator's `reached` list
 _LINK_KIND_BY_PREFIX: Final = {"n": Kind.NEED, "g": Kind.GUIDELINE, "k": Kind.INDICATOR}
@@ -77,7 +78,11 @@ def offices_of(province: str) -> dict[str, str]:
 
 
 class SamplePlan:
-    """A unit's invented plan after a given round of writing."""
+    """A unit's invented plan after a given round of writing.
+
+    In an object's specification, `in` names its parent and `serves` the objects that it links to. `do` lists a
+    project's activities with their amounts, and `at` lists its places. The `frame` gives the plan's unit and years.
+    """
 
     def __init__(self, frame: Frame, until: Round, uids: Mapping[str, str]) -> None:
         """Merge the rounds up to `until`. `uids` maps chapter numbers to the uids of the plan's chapters."""
@@ -184,6 +189,7 @@ class SamplePlan:
     def _parties(self, spec: SampleSpec) -> tuple[Party, ...]:
         if "office" not in spec:
             return ()
+        # A cluster uses the offices of the province in which it has its seat.
         province = load_sample(self._frame.unit).get("seat", self._frame.unit)
         code = f"{province}-{spec['office']}"
         return (Party(name=offices_of(province)[code], unit=code),)

@@ -1,4 +1,7 @@
-"""Builds the scenes of a plan's steps with sample form answers, so that a script needs to give only the dates."""
+"""Builds the scenes of a plan's steps with sample form answers, so that a script gives only the dates.
+
+A scene is the completion of one task at a given time. In the answers to a list, the key "*" applies to every row.
+"""
 
 from __future__ import annotations
 
@@ -20,6 +23,7 @@ class ConsultationDates:
     """The ISO dates of a consultation's steps."""
 
     planned: str
+    # when the invitation was signed
     signed: str
     meeting: str  # the date announced in the invitation
     held: str
@@ -32,7 +36,9 @@ class ConsultationDates:
 class PlanYear:
     """The ISO dates on which the plan of a province or cluster went through its steps."""
 
+    # the plan's key, `cycle/unit`
     key: str
+    # the decision to revise the plan
     review: str
     draft: str
     committee: str
@@ -45,48 +51,50 @@ class PlanYear:
     closes_returns: str | None = None
     analysis: str | None = None
     survey: str | None = None
+    # when the province sent its projects to its cluster
     cluster_input: str | None = None
     consolidate: str | None = None  # only for a cluster
 
 
-def scenes_of(year: PlanYear) -> Iterator[Scene]:
+def scenes_of(timeline: PlanYear) -> Iterator[Scene]:
     """Return the scenes of a plan from the review decision to its announcement."""
-    key = year.key
+    key = timeline.key
     yield Scene(
-        at=at(year.review),
+        at=at(timeline.review),
         key=key,
         element="decide_review",
         outcome="revise",
-        variables=meeting("1/2568", year.review),
+        variables=meeting("1/2568", timeline.review),
     )
-    yield from _preparation_scenes(year)
-    changed = year.hearing is not None
+    yield from _preparation_scenes(timeline)
+    changed = timeline.hearing is not None
     yield Scene(
-        at=at(year.draft), key=key, element="draft", upload=ALL_PLAN_FILES, variables={"substance_changed": changed}
+        at=at(timeline.draft), key=key, element="draft", upload=ALL_PLAN_FILES, variables={"substance_changed": changed}
     )
-    if year.hearing is not None:
-        yield from _consultation_scenes(key, year.hearing, year.letter)
+    if timeline.hearing is not None:
+        yield from _consultation_scenes(key, timeline.hearing, timeline.letter)
     yield Scene(
-        at=at(year.committee),
+        at=at(timeline.committee),
         key=key,
         element="committee_resolution",
         outcome="approve",
-        variables=meeting("2/2568", year.committee),
+        variables=meeting("2/2568", timeline.committee),
     )
     yield Scene(
-        at=at(year.sign, "15:30"),
+        at=at(timeline.sign, "15:30"),
         key=key,
         element="sign_submission",
         outcome="sign",
-        variables={"document_number": f"{year.letter}/1570", "document_date": day(year.sign)},
+        variables={"document_number": f"{timeline.letter}/1570", "document_date": day(timeline.sign)},
     )
     yield Scene(
-        at=at(year.announce),
+        at=at(timeline.announce),
         key=key,
         element="announce",
         variables={
-            "announced_on": day(year.announce),
+            "announced_on": day(timeline.announce),
             "url": f"https://example.go.th/{key.rpartition('/')[2].lower()}/plan",
+            # eMENSCR is the national monitoring system.
             "emenscr_code": "",
             "notified": True,
         },
@@ -108,11 +116,11 @@ def outcomes(default_decision: str, exceptions: Mapping[str, Mapping[str, object
     return {"*": {"decision": default_decision}, **(exceptions or {})}
 
 
-def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
-    key = year.key
-    if year.work_plan is not None:
+def _preparation_scenes(timeline: PlanYear) -> Iterable[Scene]:
+    key = timeline.key
+    if timeline.work_plan is not None:
         yield Scene(
-            at=at(year.work_plan),
+            at=at(timeline.work_plan),
             key=key,
             element="work_plan",
             variables={
@@ -120,7 +128,7 @@ def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
                 "questions": "ผลการดำเนินงานที่ผ่านมา ปัญหาและความต้องการของพื้นที่ โครงการที่พร้อมดำเนินการ",
             },
         )
-    for office, returned in year.returns:
+    for office, returned in timeline.returns:
         yield Scene(
             at=at(returned, "14:00"),
             key=key,
@@ -132,30 +140,30 @@ def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
                 "source": "ทะเบียนของหน่วยงาน ณ 31 พ.ค. 2568",
             },
         )
-    if year.closes_returns is not None:
+    if timeline.closes_returns is not None:
         yield Scene(
-            at=at(year.closes_returns, "16:00"),
+            at=at(timeline.closes_returns, "16:00"),
             key=key,
             element="close_collection",
             comment="ปิดรับตามกำหนด หน่วยงานที่ยังไม่ส่งให้ส่งเป็นข้อมูลเพิ่มเติม",
         )
-    if year.analysis is not None:
+    if timeline.analysis is not None:
         yield Scene(
-            at=at(year.analysis),
+            at=at(timeline.analysis),
             key=key,
             element="analysis",
             variables={"summary": "รายได้ครัวเรือนเพิ่มขึ้น แต่ฝุ่นละอองและน้ำท่วมยังเป็นปัญหาหลัก"},
         )
-    if year.survey is not None:
+    if timeline.survey is not None:
         yield Scene(
-            at=at(year.survey),
+            at=at(timeline.survey),
             key=key,
             element="survey",
             variables={"respondents": 412, "summary": "ประชาชนให้ความสำคัญกับน้ำ รายได้ และคุณภาพอากาศ"},
         )
-    if year.cluster_input is not None:
+    if timeline.cluster_input is not None:
         yield Scene(
-            at=at(year.cluster_input, "09:30"),
+            at=at(timeline.cluster_input, "09:30"),
             key=key,
             element="cluster_input",
             variables={
@@ -163,9 +171,9 @@ def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
                 "summary": "ทุกโครงการมีพื้นที่ดำเนินการมากกว่าหนึ่งจังหวัด",
             },
         )
-    if year.consolidate is not None:
+    if timeline.consolidate is not None:
         yield Scene(
-            at=at(year.consolidate),
+            at=at(timeline.consolidate),
             key=key,
             element="consolidate",
             variables={
@@ -175,26 +183,26 @@ def _preparation_scenes(year: PlanYear) -> Iterable[Scene]:
         )
 
 
-def _consultation_scenes(key: str, hearing: ConsultationDates, letter_prefix: str) -> Iterable[Scene]:
+def _consultation_scenes(key: str, consultation: ConsultationDates, letter_prefix: str) -> Iterable[Scene]:
     yield Scene(
-        at=at(hearing.planned, "14:00"),
+        at=at(consultation.planned, "14:00"),
         key=key,
         element="plan_meeting",
         variables={
-            "meeting_date": day(hearing.meeting),
+            "meeting_date": day(consultation.meeting),
             "place": "หอประชุมศาลากลาง",
             "channel": "hybrid",
             "invitations": _INVITED,
         },
     )
     yield Scene(
-        at=at(hearing.signed),
+        at=at(consultation.signed),
         key=key,
         element="sign_invitation",
         outcome="sign",
-        variables={"document_number": f"{letter_prefix}/ว 812", "document_date": day(hearing.signed)},
+        variables={"document_number": f"{letter_prefix}/ว 812", "document_date": day(consultation.signed)},
     )
-    for office, written_on in hearing.written:
+    for office, written_on in consultation.written:
         yield Scene(
             at=at(written_on, "15:00"),
             key=key,
@@ -203,11 +211,11 @@ def _consultation_scenes(key: str, hearing: ConsultationDates, letter_prefix: st
             variables={"opinions": [{"on_what": "ตัวชี้วัดรายได้เกษตรกร", "text": "ขอให้ใช้ข้อมูลฐานปีล่าสุด"}]},
         )
     yield Scene(
-        at=at(hearing.held, "16:00"),
+        at=at(consultation.held, "16:00"),
         key=key,
         element="hold_meeting",
         variables={
-            "held_on": day(hearing.held),
+            "held_on": day(consultation.held),
             "attendance": EVERYONE_ATTENDED,
             "opinions": [
                 {
@@ -220,12 +228,12 @@ def _consultation_scenes(key: str, hearing: ConsultationDates, letter_prefix: st
             "summary": "ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา",
         },
     )
-    is_accepted = hearing.amended is not None
+    is_accepted = consultation.amended is not None
     answer = {"disposition": "accepted" if is_accepted else "declined"}
     answer["reason"] = "ปรับในบทที่ 3 แล้ว" if is_accepted else "มีอยู่แล้วในแผนงานของกระทรวง"
-    yield Scene(at=at(hearing.answered), key=key, element="answer", variables={"answers": {"*": answer}})
-    if hearing.amended is not None:
-        yield Scene(at=at(hearing.amended, "15:00"), key=key, element="amend_draft", upload=ALL_PLAN_FILES)
+    yield Scene(at=at(consultation.answered), key=key, element="answer", variables={"answers": {"*": answer}})
+    if consultation.amended is not None:
+        yield Scene(at=at(consultation.amended, "15:00"), key=key, element="amend_draft", upload=ALL_PLAN_FILES)
 
 
 _INVITED = [

@@ -34,6 +34,7 @@ class Scene:
     plan: str | None = None  # in the national review: which plan the task is about
     upload: tuple[FileRole, ...] = ()  # files to attach to the next edition before completing the task
     pins: Mapping[str, str] = field(default_factory=dict)  # remarks of a national body, by the uids of their objects
+    # whether the date is invented instead of historical
     assumed: bool = True
 
 
@@ -63,8 +64,10 @@ class ReschedulingScene:
     step: str
     due: dt.date
     reason: str
+    # the official order that authorises the change
     order_ref: str
     office: str
+    # whether the date is invented instead of historical
     assumed: bool = False
 
 

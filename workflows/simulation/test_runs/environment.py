@@ -1,4 +1,8 @@
-"""Gives a test run read-only access to the installation's calendars and to the processes that a draft calls."""
+"""Gives a test run read-only access to the installation's calendars and deployed processes.
+
+A test run tries out a draft of a process on a temporary database. The engine passes that database's session to the
+calendars, so the classes here replace it with a session of the real database.
+"""
 
 from __future__ import annotations
 
@@ -57,6 +61,7 @@ class TrialRunEnvironment:
     files: Mapping[str, bytes]
     process_id: str
     """The process to run. If the files have no process with this ID, their first process runs."""
+    # The files of each deployed process that the draft calls.
     called: Sequence[Mapping[str, bytes]]
     due_dates: InstallationDueDates
     working_days: InstallationWorkingDays

@@ -1,4 +1,4 @@
-"""The tables (trial_*) for each person's current test run of a draft, and for test runs saved as scenarios."""
+"""The tables (trial_*) for test runs, in which a user tries out a draft of a process."""
 
 from __future__ import annotations
 

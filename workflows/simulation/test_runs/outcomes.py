@@ -1,4 +1,8 @@
-"""Describes the outcome of a test run and compares two outcomes. They are plain values that need no engine."""
+"""Describes the outcome of a test run and compares two outcomes.
+
+A test run plays a script of user actions (moves) on a draft of a process. Comparing the outcomes of the same script
+shows what an edit of the draft has changed. Outcomes are plain values that need no engine.
+"""
 
 from __future__ import annotations
 
@@ -39,11 +43,15 @@ class DifferenceKind(StrEnum):
     """The ways in which an outcome can differ from an earlier one."""
 
     UNDONE = "undone"  # some moves can no longer be applied
+    # a step is no longer reached
     LEFT_OUT = "left_out"
+    # a step is reached that was not before
     REACHED = "reached"
     OTHER_WAY = "other_way"  # the path differs between steps that both outcomes reach
+    # a task's due date has moved
     DUE = "due"
     ENDS = "ends"  # the instance now ends, but did not before
+    # the instance no longer ends
     ENDS_NOT = "ends_not"
     END_MOVED = "end_moved"
 

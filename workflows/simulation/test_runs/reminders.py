@@ -1,4 +1,7 @@
-"""Computes the reminders that the escalation policies would send in a test run. Nothing is sent."""
+"""Computes the reminders that would be sent in a test run of a process draft. Nothing is sent.
+
+An escalation policy says who is reminded of a task, and how many working days before or after its due date.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
-"""Runs a draft for one person who plays all roles. It uses the real engine, on a temporary store and clock.
+"""Executes a test run, in which one user tries out a draft of a process and plays all of its roles.
 
-During the test run, it records the tasks that the engine reports, with the rules of their due dates, and the messages.
+A move is one action of that user, such as completing a task or advancing the clock, and a script is the list of moves
+so far. The script runs on a `Rehearsal`, which is the real engine with a temporary store and a simulated clock. Stubs
+replace the service tasks.
 """
 
 from __future__ import annotations
@@ -88,7 +90,9 @@ class RefusalReason(StrEnum):
     NO_TASK = "no_task"  # the task is not open
     NO_RECEIVER = "no_receiver"  # nothing is waiting for this message
     PAST = "past"  # the clock cannot go backwards
+    # the clock would exceed `MAX_SIMULATED_TIME`
     TOO_FAR = "too_far"
+    # the script already has `MAX_MOVES` moves
     TOO_MANY = "too_many"
     TOO_LONG = "too_long"  # the test run exceeded its timeout
     NO_CHOICE = "no_choice"  # this optional step cannot be started
@@ -202,9 +206,9 @@ class Trial:
         counts: dict[str, int] = {}
         open_tasks = []
         for task in self._rehearsal.engine.tasks(limit=MAX_SHOWN):
-            place = counts.get(task.element_id, 0)
-            counts[task.element_id] = place + 1
-            open_tasks.append((TaskAnswer(element_id=task.element_id, place=place), task))
+            task_index = counts.get(task.element_id, 0)
+            counts[task.element_id] = task_index + 1
+            open_tasks.append((TaskAnswer(element_id=task.element_id, place=task_index), task))
         return open_tasks
 
     @property
@@ -230,7 +234,11 @@ class Trial:
     @property
     def sent(self) -> list[engine.events.MessagePublished]:
         """The messages that the process itself has sent, in order."""
-        from_outside = {(done.at, done.move.name) for done in self.done if isinstance(done.move, MessageMove)}
+        from_outside = {
+            (applied_move.at, applied_move.move.name)
+            for applied_move in self.done
+            if isinstance(applied_move.move, MessageMove)
+        }
         return [
             message for message in self._recorder.messages.values() if (message.at, message.name) not in from_outside
         ]
@@ -352,10 +360,12 @@ class Trial:
         comment = move.values.get("comment")
         comment_text = comment if isinstance(comment, str) else None
         self._rehearsal.engine.complete(task.id, move.values, outcome=move.outcome, comment=comment_text)
+        # Run the work that is due now, without advancing the clock.
         self._rehearsal.until(self.now)
         return task.name
 
     def _choose(self, move: OptionalStepMove) -> str:
+        """Start an optional step or finish its ad hoc subprocess, and return the name of that element."""
         for instance_id, choice in self.choices:
             if choice.element_id == move.element_id and not move.chosen and choice.may_conclude:
                 self._rehearsal.engine.conclude(instance_id, choice.id)

@@ -1,4 +1,8 @@
-"""Stores and replays a draft's scenarios. A scenario is a named test run with an accepted outcome."""
+"""Stores and replays scenarios, which are the regression tests of a process draft.
+
+A scenario is a saved test run: a named script of user actions, with the outcome (path and dates) that somebody accepted
+as correct. Replaying it after an edit shows whether the outcome has changed.
+"""
 
 from __future__ import annotations
 
@@ -88,6 +92,7 @@ def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
             TaskDueDate(task.element_id, task.name, day_of(task.due_at) if task.due_at else None) for task in tasks
         ),
         ended=day_of(instance.ended_at) if instance is not None and instance.ended_at else None,
+        # the moves that could not be applied
         undone=len(script.moves) - len(trial_run.done),
     )
 
@@ -168,17 +173,17 @@ def save_scenario(
     return True
 
 
-def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], files: str) -> None:
+def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], files_hash: str) -> None:
     """Store the latest outcome of each scenario, and the hash of the files that produced it."""
     for scenario_id, outcome in outcomes.items():
-        values = {"found": serialize_outcome(outcome), "played_with": files}
+        values = {"found": serialize_outcome(outcome), "played_with": files_hash}
         session.execute(update(TrialScenario).where(_COLUMNS.id == scenario_id).values(values))
 
 
 def accept_outcome(
     session: Session, draft_id: int, scenario_id: int, *, by: str, now: dt.datetime, seen: str | None = None
 ) -> bool:
-    """Make a scenario's latest outcome the expected one. Return False if its version is no longer `seen`."""
+    """Make a scenario's latest outcome the expected one. Return False if it is no longer `seen_version`."""
     conditions = (_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id)
     row = session.execute(select(TrialScenario.__table__).where(*conditions).with_for_update()).first()
     if row is None or seen not in {None, _scenario_from_row(row).version}:

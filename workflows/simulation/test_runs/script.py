@@ -1,4 +1,4 @@
-"""Records a user's actions in a test run as a script of moves.
+"""Records a user's actions in a test run of a process draft, as a script of moves.
 
 Replaying a script with the same files and calendar gives the same result.
 """
@@ -30,6 +30,7 @@ class MessageMove:
     """A move that delivers a message or signal from outside the process."""
 
     name: str
+    # the message's correlation key
     key: str = ""
     values: Mapping[str, object] = field(default_factory=dict)
     signal: bool = False
@@ -47,6 +48,7 @@ class LastDay:
     """A move that advances the clock to a task's last day, which is calculated anew on each replay."""
 
     element_id: str
+    # as in `TaskAnswer`
     place: int = 0
 
 

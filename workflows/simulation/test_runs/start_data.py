@@ -18,6 +18,7 @@ from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, PlanLevel
 
+# the placeholder code for a test run without a planning cycle
 NO_CYCLE: Final = "TRIAL"
 
 
@@ -47,6 +48,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "plan_key": plan_key(code, unit),
         "cluster_key": plan_key(code, cluster) if cluster and not is_cluster else None,
         "level": str(PlanLevel.CLUSTER if is_cluster else PlanLevel.PROVINCE),
+        # The positions (role@unit) to which the diagrams assign their tasks.
         "convener": group("cluster_head" if is_cluster else "governor", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
         "recorders": group("cluster_office" if is_cluster else "province_strategy", unit),

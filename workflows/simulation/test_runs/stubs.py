@@ -1,6 +1,8 @@
 """Stubs for the service tasks of a test run, in which no plan or cycle exists.
 
-Each stub returns a small sample result with the same structure as the real one.
+A test run tries out a draft of a process on a temporary store. Each stub returns a small sample result with the same
+structure as the real handler's. The keys of the results are the variable names that the shipped diagrams use, in which
+a `bundle` is a batch of plans under national review.
 """
 
 from __future__ import annotations
@@ -16,7 +18,9 @@ from workflows.organization.geography import clusters
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
 
+# Lampang
 PROVINCE: Final = "TH-52"
+# the group of provinces to which Lampang belongs
 CLUSTER: Final = "NU1"
 _COLLECTION_PERIOD: Final = dt.timedelta(days=30)  # how long a cluster's inputs are collected
 _AGENCY: Final = {"unit": "TH-52-AGRI", "role": "agency", "name": "สำนักงานเกษตรจังหวัด", "sector": "regional"}
@@ -59,6 +63,7 @@ class StubHandlers:
         return lambda context: self.answer(context.element_id, stub(context.variables))
 
     def _read_cut_off(self, context: HandlerContext) -> Mapping[str, object]:
+        """Return the date on which the cluster stops waiting for input. The first call fixes that date."""
         self._cut_off = self._cut_off or context.now + _COLLECTION_PERIOD
         return {"cut_off": {"at": self._cut_off, "passed": context.now >= self._cut_off}}
 
@@ -118,6 +123,7 @@ def _sample_batch(variables: Variables) -> Mapping[str, object]:
 
 
 def _stub_record_review(variables: Variables) -> Mapping[str, object]:
+    """Return an approving review. `told` lists the plans to notify, and `forwarded` those for the next body."""
     plan = _sample_plan(variables)
     notification = {"plan_key": plan["plan_key"], "unit": plan["unit"], "review": _REVIEW}
     return {"told": [notification], "forwarded": [plan], "settled": [{"plan_key": plan["plan_key"]}], "again": []}

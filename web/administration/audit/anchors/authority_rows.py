@@ -1,4 +1,8 @@
-"""Builds the rows of authority.csv: each term of office as it was entered, and then each later change."""
+"""Builds the rows of authority.csv, the part of the audit export that shows who held which position.
+
+A term of office is an appointment, or an acting order that lets a substitute work in another position. Each term has a
+row as it was entered, and one for each later change. The guide in `exports.py` explains the columns.
+"""
 
 from __future__ import annotations
 
@@ -80,9 +84,11 @@ def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, 
 def _term_rows(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> Iterator[dict[str, str]]:
     history = TermHistory(session, {term.person_id for term in terms})
     operators = operators_of(session, terms)
-    for term, author, ender in zip(terms, authors_of(session, terms), authors_of_endings(session, terms), strict=True):
+    for term, author, ending_authors in zip(
+        terms, authors_of(session, terms), authors_of_endings(session, terms), strict=True
+    ):
         days = _date_columns(history.entered(term)) | _date_columns(dates_of_term(term), "_now")
-        end = {"ended_by": ender[0], "end_approved_by": distinct_approver(*ender)}
+        end = {"ended_by": ending_authors[0], "end_approved_by": distinct_approver(*ending_authors)}
         yield _term_columns(term) | days | _author_columns(term, author, operators) | end
 
 
@@ -96,6 +102,7 @@ def _change_rows(session: Session, records: Sequence[RegisterCorrection]) -> Ite
     for record, change, writer, capacity in zip(records, changes, writers, capacities, strict=True):
         if isinstance(change.term, Absence):
             continue  # The acting orders of an absence have their own rows.
+        # The position whose term caused this change automatically, if any.
         follows = capacity_of(causes[change.cause]) if change.cause is not None else ""
         row = {"change": str(change.how), "changed_as": capacity, "follows": follows}
         row |= _author_columns(record, writer, operators)
@@ -104,6 +111,7 @@ def _change_rows(session: Session, records: Sequence[RegisterCorrection]) -> Ite
                 row | _term_columns(change.term) | _date_columns(change.after) | _date_columns(change.before, "_before")
             )
         else:
+            # Without the term or its full dates, only the one corrected date can be shown.
             column = "from" if record.what == "valid_from" else "until"
             yield row | {
                 column: (record.after or "").replace(" ", "T"),
@@ -139,6 +147,7 @@ def _author_columns(
         "entered": row.recorded_at.isoformat(),
         "asked_by": writer[0],
         "approved_by": distinct_approver(*writer),
+        # who granted the term, such as `by_two` or `by_self`
         "given": str(classify_grant(row.person_id or "", *writer)),
         "operator": operator,
     }

@@ -1,4 +1,8 @@
-"""Copies committed anchors to a folder and emails them, so that a change to the database cannot affect them."""
+"""Copies audit anchors to a folder and emails them, so that database changes cannot affect them.
+
+An anchor is a numbered, signed checkpoint of the audit log. The folder and each mailbox are separate delivery channels,
+and a worker claims a channel while it sends.
+"""
 
 from __future__ import annotations
 

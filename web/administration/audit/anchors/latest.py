@@ -1,4 +1,7 @@
-"""Queries the state of the anchors, for the anchoring job and the `doctor` command."""
+"""Queries the state of the audit anchors, for the anchoring job and the `doctor` command.
+
+An anchor is a numbered, signed checkpoint of the audit log, which has one hash chain for each process instance.
+"""
 
 from __future__ import annotations
 

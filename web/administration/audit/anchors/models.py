@@ -1,4 +1,7 @@
-"""The table web_anchor_delivery, which records the last anchor delivered on each channel."""
+"""The table that records the last audit anchor delivered on each channel (a folder or a mailbox).
+
+An anchor is a numbered, signed checkpoint of the audit log.
+"""
 
 from __future__ import annotations
 

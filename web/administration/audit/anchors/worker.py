@@ -1,4 +1,7 @@
-"""The scheduled job that creates anchors. Every worker can run it, but only one creates each anchor."""
+"""The scheduled job that creates anchors, which are signed checkpoints of the audit log's hash chains.
+
+Every worker can run the job, but only one creates each anchor.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Simulates a committee meeting with invented seats."""
+"""Simulates a meeting of the provincial committee, which approves plans, with invented members."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from workflows.participation.committees.resolutions import Attendance, record_at
 from workflows.participation.committees.seats import save_committee
 from workflows.simulation.replay.people import office_holder
 
+# The titles of the committee's seats, starting with the governor.
 SEATS: Final = (
     "ผู้ว่าราชการจังหวัด",
     "ผู้แทนส่วนราชการ",
@@ -73,6 +74,7 @@ def hold_meeting(
             raise NotWaiting
         agenda.add_pending_items(uow, meeting_id, keys)
         meetings.call(uow, meeting_id)
+        # Everybody attends, and one member sends a representative.
         record_attendance(uow, meeting_id, Attendance([member.seat for member in meeting.members], {3: "ผู้แทน (สมมติ)"}))
         agenda_items = pending_items_of(uow, meeting)
     for item_id, agenda_item in agenda_items.items():

@@ -1,4 +1,7 @@
-"""An invented partnership, in steps between which a replay can let time pass."""
+"""Simulates a partnership, in which outside organisations promise money or help for a project.
+
+Each step is a separate function, so that a replay can let time pass in between. Amounts are in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 
@@ -19,6 +22,7 @@ from workflows.participation.partnerships.terms import AgreementTerms, Pledge
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
+# "Invented data"
 _SOURCE: Final = "ข้อมูลสมมติ"
 
 
