@@ -1,6 +1,7 @@
 """Equality, ordering and range membership of FEEL values (DMN 1.5, tables 53 and 54).
 
-A comparison returns None if the values cannot be compared.
+A comparison returns None if the values cannot be compared. `DAYS` and `MONTHS` are FEEL's two kinds of duration. A
+range's `sign` is its operator if it was written as a comparison, such as `(< 5)`.
 """
 
 from __future__ import annotations
@@ -102,6 +103,7 @@ def comparable(value: Any, kind: FeelValueKind) -> Any:
 
     FEEL compares instants, to the millisecond.
     """
+    # A `FarMoment` has a year outside Python's range, and already compares in this way.
     if isinstance(value, FarMoment):
         return value
     microsecond = value.microsecond // 1000 * 1000

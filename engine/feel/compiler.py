@@ -43,6 +43,7 @@ def compile_tree(node: Node) -> Closure:
     if isinstance(node, tree.Literal):
         return _compile_constant(node.value)
     if isinstance(node, tree.Foreign):
+        # A node defined by another package, such as a decision table, compiles itself.
         return node.make(compile_tree)
     return _COMPILERS[type(node)](node, compile_tree)
 

@@ -1,4 +1,8 @@
-"""The parser's position in the tokens of an expression, and the names that are known there."""
+"""The parser's position in the tokens of an expression, and the names that are known there.
+
+A FEEL name can contain spaces, operators and keywords, as in `profit and loss`, so the parser must know such names in
+advance. A name's spelling is the tuple of its tokens' texts.
+"""
 
 from __future__ import annotations
 

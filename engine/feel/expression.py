@@ -1,4 +1,8 @@
-"""Compiles FEEL expressions and caches them by their text."""
+"""Compiles FEEL expressions and caches them by their text.
+
+A FEEL name can contain operators, so `a-b` is either a variable or a subtraction. Such ambiguous parts are the
+candidates. If a candidate turns out to be a variable, the text is parsed again, which gives another reading.
+"""
 
 from __future__ import annotations
 

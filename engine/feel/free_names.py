@@ -1,4 +1,7 @@
-"""Finds the free names of an expression: the names that it uses but does not define."""
+"""Finds the free names of an expression: the names that it uses but does not define.
+
+FEEL defines three names implicitly: `item` in a filter, `?` in unary tests and `partial` in a `for` loop.
+"""
 
 from __future__ import annotations
 

@@ -63,6 +63,7 @@ def _convert_number(value: Any) -> int | Decimal:
 def _format_range(value: Range) -> str:
     start = format_literal(value.start)
     end = format_literal(value.end)
+    # `sign` is the operator of a range that was written as a comparison, such as `(< 5)`.
     if value.sign is not None:
         return f"({value.sign} {start if value.end is None else end})"
     return f"{'[' if value.start_included else '('}{start}..{end}{']' if value.end_included else ')'}"

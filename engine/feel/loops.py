@@ -1,4 +1,8 @@
-"""Compiles paths, filters, loops, contexts, lists and conditions into closures."""
+"""Compiles FEEL paths, filters, loops, contexts, lists and conditions into closures.
+
+A closure takes the scope of variables and returns the expression's value. `build` compiles a child node, and `spend`
+counts work towards the step limit of the current evaluation.
+"""
 
 from __future__ import annotations
 

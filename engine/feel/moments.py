@@ -1,4 +1,7 @@
-"""Parses and formats dates, times and durations (ISO 8601 as restricted by DMN 1.5, 10.3.4.1)."""
+"""Parses and formats dates, times and durations (ISO 8601 as restricted by DMN 1.5, 10.3.4.1).
+
+A moment is a date with a time. The module `far_dates` supplies those whose year is outside Python's range.
+"""
 
 from __future__ import annotations
 
@@ -142,7 +145,7 @@ def zone_of(key: str) -> dt.tzinfo | None:
 
 def _parse_offset(match: re.Match[str]) -> dt.timezone | None:
     offset = dt.timedelta(hours=int(match["hours"]), minutes=int(match["minutes"]), seconds=int(match["seconds"] or 0))
-    # last minute or second
+    # Minutes and seconds go up to 59.
     if offset > _MAX_OFFSET or int(match["minutes"]) > 59 or int(match["seconds"] or 0) > 59:  # noqa: PLR2004
         return None
     return dt.timezone(-offset if match["sign"] == "-" else offset)

@@ -15,6 +15,7 @@ from engine.feel.limits import MAX_NAME_TOKENS
 from engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace, tokenize
 
 NAME_SYMBOLS: Final = frozenset("+-*/.")
+# The texts of a name's tokens.
 Spelling = tuple[str, ...]
 
 
@@ -29,6 +30,7 @@ class NameCandidate:
     # variants to look up: as in the text, and without and with spaces around operators
     written: tuple[str, ...]
     bases: tuple[tuple[str, ...], ...]
+    # Whether the name follows a dot.
     is_member: bool
 
 

@@ -1,4 +1,8 @@
-"""Compiles operators into closures: arithmetic, comparison, logic, `compile_between`, `in` and `instance of`."""
+"""Compiles FEEL operators: arithmetic, comparison, logic, `between`, `in` and `instance of`.
+
+Each becomes a closure that takes the scope of variables and returns a value. `build` compiles a child node. A unary
+test is a condition with an implicit input, such as `< 5`, and can refer to that input as `?`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Parses operands: literals, names, paths, filters, calls, lists, contexts, ranges, `if` and `for`."""
+"""Parses operands: literals, names, paths, filters, calls, lists, contexts, ranges, `if` and `for`.
+
+A FEEL name can contain operators and keywords, so the parser is told of the names that the expression itself defines. A
+name's spelling is the tuple of its tokens' texts.
+"""
 
 from __future__ import annotations
 
@@ -61,6 +65,7 @@ class OperandParser(TypeParser):
         with self.deeper():
             self.advance()
             operand = self.unary()
+        # Fold the minus sign into a number literal.
         if isinstance(operand, Literal) and type(operand.value) is not bool and operand.value is not None:
             number = operand.value
             if not isinstance(number, str) and hasattr(number, "as_integer_ratio"):

@@ -1,4 +1,8 @@
-"""Arithmetic with dates, times and durations, and their properties (DMN 1.5, tables 57 and 65)."""
+"""Arithmetic with dates, times and durations, and their properties (DMN 1.5, tables 57 and 65).
+
+FEEL has two kinds of duration: days and time (`DAYS`), and years and months (`MONTHS`). A moment is a date with a time.
+The module `far_dates` handles years outside Python's range. An undefined operation returns None.
+"""
 
 from __future__ import annotations
 
@@ -160,6 +164,7 @@ def _plus_months(a: Value, b: YearsMonthsDuration, kind: FeelValueKind) -> Value
     if kind not in (FeelValueKind.DATE, FeelValueKind.DATE_TIME):
         return None
     year, month = divmod(a.year * 12 + a.month - 1 + b.months, 12)
+    # The year may be outside Python's range, but the calendar repeats every 400 years.
     last_day = calendar.monthrange(2_000 + year % 400, month + 1)[1]
     day = far_dates.day_of(year, month + 1, min(a.day, last_day))
     return day if kind is FeelValueKind.DATE else far_dates.moment_of(day, a.timetz())

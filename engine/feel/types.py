@@ -10,7 +10,7 @@ from engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 UNKNOWN: Final = FeelType("unknown")
 """The type of an expression whose type cannot be inferred without evaluating it."""
 
-# aliases used by older diagrams
+# The types by name. The last three are aliases that older diagrams use.
 SIMPLE_TYPES: Final[Mapping[str, FeelType]] = {
     name: FeelType(name)
     for name in (

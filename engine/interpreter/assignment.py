@@ -31,6 +31,7 @@ class Assignment:
         """Return the distinct names in a comma-separated text or in a list, which may be nested."""
         if expression is None:
             return ()
+        # `written` is the original text of an expression that was translated from Java's `${…}` syntax.
         entries = list_entries(expression.written) if expression.written else ()
         if sum(map(len, entries)) > 1:
             values = [self._evaluate_entry(parts) for parts in entries]

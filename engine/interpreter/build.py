@@ -1,4 +1,8 @@
-"""Builds an executable `ProcessModel` from a parsed process: first its nodes, then its flows."""
+"""Builds an executable `ProcessModel` from a parsed process: first its nodes, then its flows.
+
+Each BPMN element becomes a node, which the underlying SpiffWorkflow library calls a spec. A scope is the process or one
+of its sub-processes. A repeated activity is a wrapper node around an inner node.
+"""
 
 from __future__ import annotations
 
@@ -96,6 +100,7 @@ def build(process: Process) -> ProcessModel:
         specs[element.id] = _build_node(scopes[element.scope], element)
     for spec in specs.values():
         if spec.element.start_quantity > 1:
+            # This extra node in front of the activity collects the tokens that the activity needs to start.
             spec.door = StartQuantity(spec)
     for spec in specs.values():
         _connect_node(spec, specs, process)
@@ -171,6 +176,7 @@ def _connect_node(spec: RoutingNode, specs: Mapping[str, RoutingNode], process: 
 
 
 def _register_starts(scope: ScopeSpec, nodes: list[RoutingNode], *, triggered_by_event: bool) -> None:
+    """Register what starts with a scope: its start events, and elements that need no incoming flow."""
     for spec in nodes:
         element = spec.element
         if element.kind is ElementKind.START_EVENT:

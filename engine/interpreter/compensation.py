@@ -5,7 +5,10 @@ or of a body (one repetition of an activity). A trailing `True` marks an activit
 Its completed parts are undone only if the enclosing transaction is cancelled.
 
 A driver is the token of a throw event, a cancelled transaction or a reopened sub-process. It holds the records still to
-be undone, and starts the next handler when the previous one ends.
+be undone in `pending`, and starts the next handler when the previous one ends.
+
+A `workflow` holds the tokens of one scope, which is the process or a sub-process, and its `host` is the sub-process's
+own token. A token's `task_spec` is its node. A wrapper is the token of a repeated activity as a whole.
 """
 
 from __future__ import annotations
@@ -24,10 +27,12 @@ def record_completion(token: Token) -> None:
     spec = token.task_spec
     inner_records = token.records
     token.records = None
+    # `undone_by` is the activity's compensation handler.
     if spec.undone_by is not None:
         if token.wrapper is not None and spec.element.kind not in CONTAINERS:
             return  # its handler undoes all bodies at once: see `record_repeated_completion`
         record = [spec.element.id, dict(token.scope.values) if token.wrapper is not None else None, None]
+    # `opens_again` marks a sub-process that contains its own compensation handler.
     elif inner_records or spec.opens_again:
         record = [spec.element.id, dict(token.scope.values), inner_records or []]
     else:
@@ -103,6 +108,7 @@ def cancel_running_tokens(workflow: Any, besides: Token | None = None) -> list[l
 
 def _take_inner_records(instance: Instance, token: Token) -> list[list[Any]]:
     """Return the records of the work completed inside an activity that is still running."""
+    # Only a wrapper has `many`, which is the progress of its repetitions.
     if token.many is not None:
         bodies = token.task_spec.load_bodies(token)
         return [*(token.records or ()), *(record for body in bodies for record in _take_inner_records(instance, body))]
@@ -127,6 +133,7 @@ def interrupt(workflow: Any) -> None:
 def transaction_of(workflow: Any) -> Token | None:
     """Return the token of the nearest enclosing sub-process or transaction, skipping event sub-processes."""
     host: Token | None = workflow.host
+    # `handles_events` marks an event sub-process.
     while host is not None and host.task_spec.handles_events:
         host = host.workflow.host
     return host
@@ -169,12 +176,14 @@ def _compensate_next(instance: Instance, driver: Token) -> None:
         driver.pending = None
         driver.task_spec.compensated(driver)
         return
-    host_id, (element_id, values, inner_records, *called_off) = driver.pending.pop()
+    host_id, (element_id, values, inner_records, *cancelled_marker) = driver.pending.pop()
     instance.find(host_id)  # loads the host if it is in another state part
     workflow: Any = instance.subprocesses[host_id] if host_id else instance
     spec = instance.model.specs[element_id]
-    if spec.undone_by is None or called_off:
-        _reopen_sub_process(instance, driver, workflow, (spec, values, inner_records), was_cancelled=bool(called_off))
+    if spec.undone_by is None or cancelled_marker:
+        _reopen_sub_process(
+            instance, driver, workflow, (spec, values, inner_records), was_cancelled=bool(cancelled_marker)
+        )
         return
     token = instance.new_token(spec.undone_by, workflow)
     token.driver = driver.id
@@ -198,6 +207,7 @@ def _reopen_sub_process(
     spec, values, inner_records = record
     token = instance.new_token(spec.inner or spec, workflow)
     token.driver = driver.id
+    # Mark the results as already written, so that the output mappings do not run again.
     token.brought = True
     token.mark(LIVE)
     _restore_variables(token, values)

@@ -1,7 +1,10 @@
 """Stores the records of a scope's completed activities for compensation.
 
-Recent records are stored with the scope, and older ones are archived in separate state parts. A step of a long-running
-instance therefore neither reads nor writes old records.
+Compensation undoes completed activities. A record is `[element ID, variables or None, inner records or None]`, followed
+by `True` if the activity was cancelled before it ended.
+
+An instance's state is stored in named parts. Recent records are stored with their scope (the process or a sub-process),
+and older ones are archived in separate parts, so that a step neither reads nor writes them.
 """
 
 from __future__ import annotations

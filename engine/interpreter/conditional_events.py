@@ -22,12 +22,14 @@ def check_conditional_events(instance: Instance) -> None:
     """
     changed_names = instance.changed
     instance.changed = set()
+    # `to_look` is the instance's flag that requests this check.
     instance.to_look = False
     if changed_names:
         load_listening_bodies(instance, lambda spec: bool(spec.heard_names & changed_names))
     tokens = list(instance.index.values())
     message_tokens = [token for token in tokens if token.wait is WaitKind.MESSAGE and token.name in changed_names]
     condition_tokens = [token for token in tokens if token.wait is WaitKind.CONDITION]
+    # `beside_scope` marks the listener of an event sub-process.
     condition_tokens.sort(key=lambda token: (not token.task_spec.beside_scope, instance.age(token)))
     for token in (*message_tokens, *condition_tokens):
         if not token.alive or token.wait is None or instance.park(token):
@@ -43,7 +45,7 @@ def check_conditional_events(instance: Instance) -> None:
 
 
 def schedule_recheck(instance: Instance, token: Token) -> None:
-    """Schedule another check for a token that was parked because its check failed."""
+    """Schedule another check for a token that was set aside (parked) because its check failed."""
     token.held = None
     instance.to_look = True
     if token.wait is WaitKind.MESSAGE and token.name is not None:
@@ -51,6 +53,7 @@ def schedule_recheck(instance: Instance, token: Token) -> None:
 
 
 def _check_condition(instance: Instance, token: Token, changed_names: set[str]) -> None:
+    # `token.held` is the condition's value at the last check, and `spec.names` are the variables that it reads.
     spec = token.task_spec
     if token.held is not None and not changed_names & spec.names:
         return

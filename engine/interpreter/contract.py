@@ -1,7 +1,10 @@
 """The types that the interpreter exchanges with the rest of the engine: inputs, waits and effects.
 
-Treat them as immutable. They are not frozen because a step creates dozens, and frozen dataclasses take twice as long to
-create.
+A step runs an instance until every token waits, for example for a user or a timer. The interpreter writes nothing to
+the database. It reports what happened as effects, which the engine stores.
+
+Treat these types as immutable. They are not frozen because a step creates dozens, and frozen dataclasses take twice as
+long to create.
 """
 
 from __future__ import annotations
@@ -75,6 +78,7 @@ class Wait:
     correlation_key: str | None = None  # None accepts a message with any key
     # child
     process_id: str | None = None
+    # how the called version is chosen, such as the latest or by version tag
     binding: str = "latest"
     version_tag: str | None = None
     version: int | None = None
@@ -253,7 +257,7 @@ class DecisionCall:
     binding: str  # latest | deployment | versionTag
     version_tag: str | None
     variables: Variables
-    result_as: str = ""  # see DecisionSettings
+    result_as: str = ""  # the shape of the result, such as `singleEntry`; empty leaves it unchanged
 
 
 # Evaluates a decision and returns its result and the details for history. Raises StepFailed on failure.

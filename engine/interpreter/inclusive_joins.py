@@ -1,4 +1,9 @@
-"""Decides when inclusive joins continue and complex gateways reset, and detects deadlocked joins."""
+"""Decides when inclusive joins continue and complex gateways reset, and detects deadlocked joins.
+
+A `workflow` holds the tokens of one scope, which is the process or a sub-process. Its `joining` lists the joins at
+which tokens wait, and its `host` is the sub-process's own token. A `spec` is a node of the diagram. A flow is filled if
+a token waits on it. A parked token has failed and waits for a retry.
+"""
 
 from __future__ import annotations
 
@@ -57,6 +62,7 @@ def _age_of_host(workflow: Any) -> tuple[int, ...]:
 
 def dead_joins(workflow: Any) -> list[Join]:
     """Return the joins of a scope that can never continue, in the diagram's order."""
+    # Ignore the tokens that only listen for the start of an event sub-process.
     tokens = (token for token in workflow.root_tokens() if not token.task_spec.beside_scope)
     active = {token.task_spec for token in tokens if token.state != AT_A_JOIN}
     dead = [spec for spec in workflow.joining if active <= _independent_nodes(spec)]
@@ -181,6 +187,7 @@ def upstream_nodes(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowN
         if node in visited or node is join:
             continue
         visited.add(node)
+        # `door` is the node in front of an activity that collects tokens for its `startQuantity`.
         if node.door is not None:
             visited.add(node.door)
         stack.extend(sources[flow_id] for flow_id in node.incoming)

@@ -1,6 +1,11 @@
 """The in-memory state of a process instance, and the operations that elements perform on it.
 
-`scheduler` decides what moves next. A `workflow` is the token container of the process or of a sub-process.
+`scheduler` decides what moves next. A `workflow` holds the tokens of one scope, which is the process or a sub-process,
+and its `host` is the sub-process's own token. A token's `task_spec` is its node in the diagram.
+
+A repeated activity has one wrapper token, with its progress in `many`, and a body token for each repetition. The state
+is stored in named parts, and parallel bodies are loaded from theirs on demand. Effects are the results of a step that
+the engine stores afterwards.
 """
 
 from __future__ import annotations
@@ -44,6 +49,7 @@ class Instance(InstanceTree):
         self.context = context
         self.parts = parts
         self.data = ProcessVariables(parts)
+        # Create the root of the token tree, with the process variables as its scope.
         self.plant(Scope(model.process.id, model.process.id, self.data), "", None)
         # The loaded tokens by ID.
         self.index: dict[str, Token] = {}
@@ -153,6 +159,7 @@ class Instance(InstanceTree):
         self.close_listeners(token)
         subprocess = self.subprocesses.pop(token.id, None)
         if subprocess is not None:
+            # Keep the records of the activities completed inside, so that they can be compensated later.
             token.records = subprocess.records.take() or None
         token.results = results
         with suppress(StepFailed):  # the failure recurs, and is reported, when the token leaves
@@ -179,6 +186,7 @@ class Instance(InstanceTree):
                 following.flow = flow.id
             self.moving.append(following)
         self.remove(token)
+        # An ad-hoc sub-process decides for itself whether it has ended.
         if workflow.host is not None and not workflow.host.task_spec.ends_when_empty:
             workflow.host.task_spec.inner_left(workflow)
         elif not flows:
@@ -186,6 +194,7 @@ class Instance(InstanceTree):
 
     def is_empty(self, workflow: Any) -> bool:
         """Return whether a scope has no tokens other than its listeners."""
+        # `beside_scope` marks a listener that waits for the start event of an event sub-process.
         return all(token.task_spec.beside_scope for token in workflow.root_tokens())
 
     def only_handlers_left(self, workflow: Any) -> bool:

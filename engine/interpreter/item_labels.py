@@ -1,4 +1,8 @@
-"""Labels that distinguish the repetitions of an activity by the item that each works on."""
+"""Labels that distinguish the repetitions of an activity by the item that each works on.
+
+A body is the token of one repetition, and its `wrapper` is the token of the whole activity. `workflow.host` is the
+token of the enclosing sub-process.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Input and output mappings, as in Camunda 8.
 
-Without output mappings, each result is written to the scope that already has its name, or else to the process.
+Without output mappings, each result is written to the scope that already has its name, or else to the process. In a
+multi-instance activity, each repetition is a body, and `token.wrapper` is the token of the whole activity.
 """
 
 from __future__ import annotations
@@ -94,7 +95,10 @@ def _apply_keep_mappings(instance: Instance, token: Token) -> None:
 def write_variables(
     instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()
 ) -> None:
-    """Set each variable in the nearest scope that has it, or else in the outermost scope."""
+    """Set each variable in the nearest scope that has it, or else in the outermost scope.
+
+    `within` has the IDs of scopes that take a new variable instead of the outermost one.
+    """
     for name, value in values.items():
         holder = scope.holder(name, within=within)
         holder.values[name] = value

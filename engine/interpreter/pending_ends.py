@@ -2,6 +2,9 @@
 
 An end event executes after the work that was queued before it. Tokens that move in the meantime are held, and are
 released if the event does not end the scope after all.
+
+A scope's host is the token of its sub-process. `moving` is the instance's queue of moving tokens, and `parked` has the
+IDs of failed tokens that wait for a retry.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""The interpreter's public API, which loads an instance, runs it to its next waits and saves it."""
+"""The interpreter's public API, which loads an instance, runs it to its next waits and saves it.
+
+A wait is a point at which a token waits, for example for a user task, job or message. The state is stored in named
+parts, and `part` names the one with the waiting token. Each repetition of an activity is a body, which may have its own
+part. A token's `task_spec` is its node, and a `workflow` holds the tokens inside the sub-process `workflow.host`.
+"""
 
 from __future__ import annotations
 
@@ -95,6 +100,7 @@ class LoadedProcess:
             StateConflict: No open wait has this ID.
         """
         token = self._require_waiting_token(wait_id, part)
+        # For a message wait, `token.name` is the variable that will hold the correlation key.
         if key and token.wait is WaitKind.MESSAGE and token.name is not None:
             self._instance.take_up(token.id)  # the message supplies a key that could not be evaluated
             write_variables(self._instance, self._instance.scope, {token.name: key})
@@ -180,6 +186,7 @@ class LoadedProcess:
         """
         token = self._require_waiting_token(wait_id, part)
         self._instance.close_wait(token, CloseReason.CANCELLED)
+        # The new wait gets a new ID.
         token.firing += 1
         token.mark(DUE)
         self._instance.work.append(token)
@@ -344,6 +351,7 @@ class LoadedProcess:
         stack = list(reversed(self._instance.root_tokens()))
         while stack:
             token = stack.pop()
+            # Skip listeners for event sub-processes, and omit the helper token around each ad-hoc choice.
             if token.task_spec.beside_scope:
                 continue
             if not token.task_spec.holds_choice:

@@ -1,5 +1,7 @@
 """Stores process variables: small ones in the head of the state, and each large one in its own part.
 
+An instance's state is stored in named parts. The head is the part that every step loads.
+
 A step therefore neither reads nor writes a large value that it does not use, such as a list of hundreds of units.
 Values are replaced and never mutated, so comparing identity is enough to detect a change.
 """

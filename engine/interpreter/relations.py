@@ -1,4 +1,8 @@
-"""Connects nodes that are related other than by flows: links, compensation and events in bodies."""
+"""Connects nodes that are related other than by flows: links, compensation and events in bodies.
+
+A `spec` is the executable node of a BPMN element. A repeated activity has an outer node and an `inner` node, which runs
+once for each repetition (body).
+"""
 
 from __future__ import annotations
 
@@ -42,6 +46,7 @@ def relate_compensation(process: Process, scopes: Mapping[str, ScopeSpec], specs
         elif event.event_kind is EventKind.CANCEL:
             boundary = specs[event.id]
             specs[host].cancelled_by = boundary if isinstance(boundary, BoundaryEvent) else None
+    # A sub-process that contains its own compensation handler is reopened in order to run it.
     for scope_id in (scope_id for scope_id, scope in scopes.items() if scope.compensation is not None):
         pending_scope_ids.append(scope_id)
         for spec in _with_inner(specs[scope_id]):
@@ -80,6 +85,7 @@ def watched_by(element: Element) -> frozenset[str]:
     """Return the variables whose changes a waiting element reacts to."""
     conditions = (name for definition in element.events for name in names_in(definition.condition))
     messages = (element.message, *(definition.message for definition in element.events))
+    # `any_until` is the variable that will hold a message's correlation key. Until it is set, any key matches.
     return frozenset(conditions).union(
         message.any_until for message in messages if message is not None and message.any_until
     )

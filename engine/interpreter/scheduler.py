@@ -1,4 +1,8 @@
-"""Decides what runs next in an instance: conditional events, moving tokens, queued work, then joins."""
+"""Decides what runs next in an instance: conditional events, moving tokens, queued work, then joins.
+
+A parked token has failed and waits for a retry. `endings` holds back tokens whose process or sub-process is about to
+end. `to_look` is set when conditional events need to be checked.
+"""
 
 from __future__ import annotations
 
@@ -80,6 +84,7 @@ class RunningInstance(Instance):
             self.endings.release()
             return 0
         try:
+            # A token with `many` represents a loop or multi-instance activity, which now starts its next repetitions.
             if token.state == DUE and token.many is not None:
                 token.task_spec.spawn(token, remaining)
                 return 0

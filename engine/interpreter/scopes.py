@@ -36,15 +36,15 @@ class Scope:
             within: The IDs of scopes in which a new variable is created instead of in the outermost one.
         """
         scope = self
-        border = None
+        fallback_scope = None
         while True:
             if scope.writable:
                 if name in scope.values:
                     return scope
-                if border is None and scope.id in within:
-                    border = scope
+                if fallback_scope is None and scope.id in within:
+                    fallback_scope = scope
             if scope.parent is None:
-                return border or scope
+                return fallback_scope or scope
             scope = scope.parent
 
     def is_within(self, other: Scope) -> bool:

@@ -1,5 +1,8 @@
 """Tokens, flow nodes and scopes based on SpiffWorkflow, which no other engine module imports.
 
+In the library's terms, a task is a token, a task spec is a node of the diagram, and a workflow holds the tokens of one
+scope (the process or a sub-process). An instance's state is stored in named parts.
+
 The library is subclassed and never patched. It maintains the trees of tokens and specs, but the scheduler moves the
 tokens, so none of the library's hooks is called. A test lists each private member used here, and fails if an upgrade
 moves one.
@@ -78,11 +81,13 @@ class Token(Task):
     many: Many | None = None  # wrapper of a repeated activity: its progress
     wrapper: Token | None = None  # body (one repetition): the token of the whole activity
     index: int = 0  # body: its position, from 0
+    # whether entering the element has been recorded
     entered: bool = False
     driver: str | None = None  # compensation handler: the ID of the token to resume afterwards
     pending: list[Any] | None = None  # compensation driver: the records still to be undone
     records: list[Any] | None = None  # nested compensation records, until they move to the enclosing scope
     has_place: bool | None = None  # whether the compensation records have a placeholder for this token
+    # whether `scope` holds the element's own variables
     own_scope: bool = False
     alive: bool = True
 

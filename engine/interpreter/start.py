@@ -1,4 +1,8 @@
-"""Starts an instance at its plain start events, or at the element whose event has occurred."""
+"""Starts an instance at its plain start events, or at the element whose event has occurred.
+
+`root.starts` are the plain start events. `root.begins` are other elements without an incoming flow, which always start
+too. `instance.set_out` creates a token at each of the given nodes.
+"""
 
 from __future__ import annotations
 

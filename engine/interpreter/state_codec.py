@@ -1,9 +1,12 @@
 """Saves and loads an instance's tokens, scopes and queues in a versioned format.
 
-The state has a head part, and one part for each body of a parallel multi-instance activity.
+The state has a head part, and one part for each repetition (body) of a parallel multi-instance activity. A part has its
+format version (`v`), last token number (`n`) and scopes (`s`). The head adds the variables (`d`) and an uncaught error
+(`e`). A body's part adds its token (`b`), or has only the output (`o`) once the body has finished.
 
-A token's row is `[ID, element, state, parent ID or "", fields]`, where `fields` holds only what is set. Variables are
-encoded by `engine.codec`, which preserves their types.
+A token's row is `[ID, element, state, parent ID or "", fields]`, where `fields` holds only what is set. Besides
+`_TOKEN_FIELDS`, these are local variables (`l`), a timer's cycle (`c`) and zone (`g`), and the progress of a repeated
+activity (`m`). Variables are encoded by `engine.codec`, which preserves their types.
 
 The head lists the parked tokens (`p`). After an unfinished step it also lists the queues of moving and working tokens
 (`m`, `w`), the parts with joins or conditional events to check (`j`), and the changed variables that conditional events
@@ -35,7 +38,7 @@ FORMAT_WITH_CHOICES: Final = 4
 HEAD: Final = ""
 
 TokenRow = list[Any]
-# The token attributes that are stored unchanged if they are set, by their key in the row.
+# The token attributes that are stored unchanged if they are set, by their key in the row. `Token` explains each.
 _TOKEN_FIELDS: Final = {
     "r": "results",
     "b": "brought",

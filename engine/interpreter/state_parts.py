@@ -1,4 +1,7 @@
-"""Loads the parts of an instance's state on demand, and tracks which ones a step changes."""
+"""Loads the parts of an instance's state on demand, and tracks which ones a step changes.
+
+The state is split into named parts, so that a step of a large instance reads and writes only what it needs.
+"""
 
 from __future__ import annotations
 

@@ -39,7 +39,9 @@ class Subscription:
     engine: ProcessEngine
     job_type: str
     function: JobFunction
+    # The length of the lease on a job.
     lock: dt.timedelta
+    # The BPMN error code to throw for each exception class.
     errors: Mapping[type[Exception], str]
     threads: int
 

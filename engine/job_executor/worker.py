@@ -31,7 +31,7 @@ class Worker:
 
     def __init__(self, engine: ProcessEngine, *, after_beat: Callable[[dt.datetime], None] | None = None) -> None:
         self._engine = engine
-        self._after_beat = after_beat  # for liveness reports only; scheduled work belongs in a `Duty`
+        self._after_beat = after_beat  # for liveness reports only, not for scheduled jobs
         self._stopping = threading.Event()
         self._heartbeat = Heartbeat(self._poll, max_interval=engine.config.heartbeat)
         self._last_cleanup: float | None = None  # monotonic time

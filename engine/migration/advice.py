@@ -1,4 +1,9 @@
-"""Messages that explain each migration or repair obstacle to a programmer, and how to resolve it."""
+"""Messages that explain each migration or repair obstacle to a programmer, and how to resolve it.
+
+A migration moves running instances to another process version, and a repair changes one instance by hand. In the
+messages, a "run" is a process instance, a "plan" is the migration or repair plan, "undoing" is BPMN compensation, and a
+"promise" is what the preview predicted.
+"""
 
 from __future__ import annotations
 

@@ -34,7 +34,11 @@ _META: Final = frozenset("\\|.?*+(){}[]^$")
 
 
 class Op(IntEnum):
-    """The operation of an instruction. `AGAIN` matches a back-reference."""
+    """The operation of an instruction, which is followed by up to two operands.
+
+    `CHARACTER` consumes a character of a set. `SPLIT` tries its first target and backtracks to its second. `SAVE`
+    stores the text position in a slot, of which each group has two. `AGAIN` matches a back-reference.
+    """
 
     CHARACTER = 0
     SPLIT = 1
@@ -183,6 +187,7 @@ def compile_pattern(text: str, flags: str = "") -> Pattern:
     """
     if not set(flags) <= _FLAGS:
         raise PatternError(f"Expected flags among s, m, i, x and q, but got {flags!r}.")
+    # With the flag `q`, every character of the pattern is literal.
     if "q" in flags:
         text = "".join(f"\\{character}" if character in _META or character == "-" else character for character in text)
         flags = "i" if "i" in flags else ""

@@ -1,4 +1,9 @@
-"""Ad-hoc sub-processes, whose activities start whenever a user or an expression chooses them."""
+"""Ad-hoc sub-processes, whose activities start whenever a user or an expression chooses them.
+
+A `workflow` holds the tokens inside a sub-process, and `workflow.spec.begins` are the activities that can be chosen.
+`workflow.host` is the sub-process's own token, which has its state: `asks` if a user must end it, `closing` if it only
+waits for running activities, and `queued` for the elements that start next.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +49,7 @@ class ChosenActivityScope(RoutingNode):
         output_variable = output_variable_name(self.settings.output_element)
         if output_variable is not None:
             scope.values[output_variable] = None
+        # `set_out` creates a token at each of the given nodes.
         instance.set_out(instance.create_subprocess(token, self.element.id), [chosen])
 
     @override
@@ -70,6 +76,7 @@ class ChosenActivityScope(RoutingNode):
             collected = outer_workflow.scope.values.get(name)
             outer_workflow.scope.values[name] = [*(collected if isinstance(collected, list) else ()), output]
             instance.note_variable(outer_workflow.scope, name)
+        # Pass the records of completed activities outwards, so that they can still be compensated.
         outer_workflow.records.add(token.records or ())
         instance.move_on(token, ())
 
@@ -119,6 +126,7 @@ class AdHocSubProcess(SubProcess):
         """
         name = self.settings.output_collection
         is_body = token.wrapper is not None and isinstance(token.wrapper.task_spec, MultiInstanceActivity)
+        # `brought` means that the token's results have already been written.
         if name is not None and not is_body and not token.brought:
             collected = result_at_path(token, name, token.scope.values.get(name))
             write_variables(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))

@@ -1,4 +1,7 @@
-"""Boundary events, which either interrupt their activity or start a parallel path."""
+"""Boundary events, which either interrupt their activity or start a parallel path.
+
+The host is the token of the activity that the event is attached to. A child token of the host waits for the event.
+"""
 
 from __future__ import annotations
 
@@ -48,9 +51,11 @@ class BoundaryEvent(ListeningNode):
         if self.element.interrupting:
             instance.terminate(host)
         else:
+            # Compensation must undo the new path before it undoes the host.
             reserve_record_position(host)
         token = instance.new_token(self, host.workflow)
         self.announce(token)
         instance.complete(token, results)
+        # The host was a compensation handler, so the token that started it (its driver) goes on to the next one.
         if self.element.interrupting and host.driver is not None:
             resume_driver(instance, host)

@@ -1,4 +1,7 @@
-"""Call activities: another process runs as a child instance."""
+"""Call activities, which run another process as a child instance.
+
+In a multi-instance call, `token.wrapper` is the token of the activity as a whole, which collects the results.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Cancel end events, which cancel a transaction and compensate its completed work."""
+"""Cancel end events, which cancel a BPMN transaction and compensate its completed work.
+
+A record describes one completed activity to undo, and the driver is the token that works through the records. A
+`workflow` holds the tokens inside a sub-process, whose own token is its `host`. A multi-instance transaction has one
+`wrapper` token and a body token for each instance.
+"""
 
 from __future__ import annotations
 
@@ -39,6 +44,7 @@ class CancelEvent(WorkNode):
         instance: Instance = workflow.top_workflow
         partial_records = cancel_running_tokens(workflow)
         transaction = workflow.host
+        # Go outwards through any event sub-processes until the transaction itself is reached.
         while transaction.task_spec.handles_events:
             partial_records += cancel_running_tokens(transaction.workflow, besides=transaction)
             transaction = transaction.workflow.host

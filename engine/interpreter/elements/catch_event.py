@@ -21,7 +21,10 @@ class CatchEvent(ListeningNode):
 
     @override
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
-        """Complete the event. After an event-based gateway, first leave that and cancel its other events."""
+        """Complete the event. After an event-based gateway, first leave that and cancel its other events.
+
+        `announce` records that the token has entered this element, which an event after a gateway does only if it wins.
+        """
         instance: Instance = token.workflow.top_workflow
         parent = token.parent
         if isinstance(parent, Token) and isinstance(parent.task_spec, EventGateway):

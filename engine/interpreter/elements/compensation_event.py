@@ -1,4 +1,8 @@
-"""Compensation throw and end events."""
+"""Compensation throw and end events, which undo completed activities.
+
+Each scope keeps a record of its completed activities. The driver is the token that starts their compensation handlers
+one after another.
+"""
 
 from __future__ import annotations
 

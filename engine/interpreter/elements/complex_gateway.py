@@ -1,7 +1,10 @@
 """Complex gateways, which fire on an activation condition, then consume late tokens and reset.
 
-A marker token stays at the gateway and remembers the flows whose tokens were consumed. It represents the state "waiting
-for reset" (BPMN 2.0.2, table 13.5).
+A marker token stays at the gateway and remembers, in `taken_in`, the flows whose tokens were consumed. It represents
+the state "waiting for reset" (BPMN 2.0.2, table 13.5).
+
+A `workflow` holds the tokens of a process or sub-process. `workflow.joining[gateway]` has a queue of waiting tokens for
+each incoming flow.
 """
 
 from __future__ import annotations
@@ -39,6 +42,7 @@ class ComplexJoin(Join):
 
     @override
     def filled(self, workflow: Any) -> frozenset[str]:
+        """Return the incoming flows that have a waiting token or whose token was already consumed."""
         marker = self._find_marker(workflow)
         queues = workflow.joining[self]
         consumed_flows = None if marker is None else marker.taken_in

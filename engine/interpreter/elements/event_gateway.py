@@ -42,12 +42,14 @@ class EventGateway(RoutingNode):
                 instance.complete(token, results)
             elif self.element.event_gateway_type == "Parallel":
                 instance.emit(FlowTaken(flow.id))
+                # Create an ordinary token that waits at this event.
                 instance.set_out(instance, [flow.target])
         instance.remove(gateway)
 
     def decide(self, gateway: Token, winner: Token) -> None:
         """Leave the gateway towards the event that fired, and cancel the other events."""
         instance: Instance = gateway.workflow.top_workflow
+        # Detach the winner from the gateway's token, so that it survives when that token is terminated.
         instance.lift(winner)
         instance.emit(ElementLeft(self.element.id, gateway.id))
         instance.emit(FlowTaken(winner.flow or ""))

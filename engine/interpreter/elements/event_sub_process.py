@@ -1,4 +1,8 @@
-"""Event sub-processes, and the listeners that start them."""
+"""Event sub-processes, and the listeners that start them.
+
+A scope is the process or a sub-process. A `workflow` holds a scope's tokens, and its `host` is the sub-process's own
+token, or None for the process. A token's `task_spec` is the node at which it stands.
+"""
 
 from __future__ import annotations
 
@@ -37,6 +41,7 @@ class EventSubProcess(SubProcess):
         subprocess = self.open(token)
         trigger = self.trigger_of(token)
         start = next(spec for spec in subprocess.spec.starts if spec.element.id == trigger.id)
+        # `begins` are the elements without an incoming flow, which start together with the start event.
         tokens = token.workflow.top_workflow.begin(subprocess, [start, *subprocess.spec.begins])
         tokens[0].results = results  # the start event writes them to variables
         return False
@@ -45,6 +50,7 @@ class EventSubProcess(SubProcess):
 class ScopeListener(ListeningNode):
     """Waits in the enclosing scope, while that is open, for the start event of an event sub-process."""
 
+    # A listener's token does not keep its scope open.
     beside_scope = True
 
     def __init__(self, scope_spec: ScopeSpec, start: Element, handler: EventSubProcess) -> None:
@@ -103,6 +109,7 @@ def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
     (BPMN 2.0.2, 13.5.4).
     """
     listeners: list[ScopeListener] = workflow.spec.handlers
+    # A sub-process that was reopened for compensation has no listeners.
     if not listeners or is_reopened(workflow.host) or is_interrupted(workflow):
         return []
     if workflow.host is not None and workflow.host.task_spec.holds_choice:

@@ -1,4 +1,7 @@
-"""The base class of joins, at which tokens wait in one queue for each incoming flow."""
+"""The base class of joins, at which tokens wait in one queue for each incoming flow.
+
+A `workflow` holds the tokens of a process or sub-process, and `workflow.joining[join]` has that join's queues.
+"""
 
 from __future__ import annotations
 
@@ -19,8 +22,9 @@ class Join(RoutingNode):
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
+        # A cache of the nodes that lead to each incoming flow, with and without boundary events.
         self.reaching: dict[tuple[str, bool], frozenset[FlowNode]] = {}
-        self.independent: frozenset[FlowNode] | None = None  # cached by `inclusive_joins`
+        self.independent: frozenset[FlowNode] | None = None  # a cache of the nodes that cannot affect this join
 
     @override
     def arrive(self, token: Token) -> bool:

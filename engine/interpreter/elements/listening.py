@@ -1,4 +1,8 @@
-"""Nodes that wait for a message, timer, signal or condition, or for any or all of several events."""
+"""Nodes that wait for a message, timer, signal or condition, or for any or all of several events.
+
+A node opens a `Wait`, which tells the engine what to wait for. The engine calls `triggered` when that happens. `group`
+is the ID of the token that the wait belongs to, such as that of a boundary event's activity.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ class ListeningNode(RoutingNode):
         if not self.definitions and element.kind is ElementKind.RECEIVE_TASK:
             self.definitions = (EventDefinition(EventKind.MESSAGE, message=element.message),)
         self.definition = self.definitions[0]
+        # The variables that the event's condition reads.
         self.names = names_in(self.definition.condition)
         part_definitions = self.definitions if len(self.definitions) > 1 else ()
         self.parts = tuple(
@@ -98,6 +103,7 @@ class ListeningNode(RoutingNode):
             self._open_message(instance, token, scope, group)
         elif kind is EventKind.CONDITIONAL:
             instance.open_wait(self._build_wait(token, WaitKind.CONDITION, group), token)
+            # Request a check of conditional events, because the condition may already be true.
             instance.to_look = True
         else:
             name = required_text(

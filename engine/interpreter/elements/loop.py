@@ -1,4 +1,8 @@
-"""Standard loops, which repeat an activity while a condition is true, up to an optional maximum."""
+"""Standard loops, which repeat an activity while a condition is true, up to an optional maximum.
+
+A wrapper token represents the whole loop and counts its iterations in `many`. Each iteration is a body token. To start
+an iteration, the wrapper joins the instance's `work` queue, and the scheduler then calls `spawn`.
+"""
 
 from __future__ import annotations
 

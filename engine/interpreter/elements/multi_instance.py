@@ -1,8 +1,8 @@
 """Multi-instance activities, which have one wrapper token and one body token for each item.
 
-The wrapper stores only a few counters, however many bodies there are. Each parallel body has its own state part, where
-its output stays until the activity ends. Finishing one body therefore reads and writes only two small parts. The
-remaining items of a sequential activity are stored in chunks.
+An instance's state is stored in named parts. The wrapper stores only a few counters (`many`), however many bodies there
+are. Each parallel body has its own part, where its output stays until the activity ends. Finishing one body therefore
+reads and writes only two small parts. The remaining items of a sequential activity are stored in chunks.
 """
 
 from __future__ import annotations
@@ -172,6 +172,7 @@ class MultiInstanceActivity(RepeatedActivity):
         assert progress is not None
         if self.sequential or wrapper.state == DONE:
             return super().load_bodies(wrapper)
+        # `kept` is the number of bodies that may have a stored part, and `instance.index` has the loaded tokens.
         without_output = [index for index in range(progress.kept) if index not in progress.outputs]
         missing = [index for index in without_output if self.part_of(wrapper, index) not in instance.index]
         instance.parts.fetch(self.part_of(wrapper, index) for index in missing)
@@ -258,6 +259,7 @@ def output_variable_name(element: Expression | None) -> str | None:
     if element is None or not element.is_feel:
         return None
     compiled = compile_expression(element.text)
+    # `like_functions` are variables that have the name of a built-in function, such as `count`.
     names = compiled.names | compiled.like_functions
     if len(names) != 1:
         return None

@@ -1,4 +1,8 @@
-"""Events that a multi-instance activity throws to its own boundary events when a body completes."""
+"""Events that a multi-instance activity throws to its own boundary events when a body completes.
+
+A body is one repetition of the activity. The wrapper is the token of the activity as a whole, and `wrapper.many` counts
+its bodies.
+"""
 
 from __future__ import annotations
 

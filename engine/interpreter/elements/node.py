@@ -1,4 +1,8 @@
-"""The base classes of flow nodes. A token arrives, the node starts and executes, and the token leaves."""
+"""The base classes of flow nodes. A token arrives, the node starts and executes, and the token leaves.
+
+A token that runs one repetition of an activity has a `wrapper`, which is the token of the whole activity. A token that
+runs a compensation handler has a `driver`, which is the token that waits for it.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """The base class of loops and multi-instance activities.
 
-A wrapper token represents the activity as a whole, and a body token represents each repetition.
+A wrapper token represents the activity as a whole and has its progress in `many`. A body token represents each
+repetition. An instance's state is stored in named parts, and each parallel body has its own.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ class RepeatedActivity(WorkNode):
     def __init__(self, scope_spec: ScopeSpec, element: Element, inner: RoutingNode) -> None:
         super().__init__(scope_spec, element)
         self.inner = inner
+        # Whether any event in the bodies waits for a signal.
         self.hears_signals = False
         self.heard_names: frozenset[str] = frozenset()  # variables watched by events in the bodies
 
@@ -55,6 +57,7 @@ class RepeatedActivity(WorkNode):
         self.drop_parts(token)
         token.many = None
         token.scope = token.workflow.scope
+        # An activity with a driver is running as a compensation handler, and returns to that token.
         if token.driver is not None:
             finish_handler(token)
             return
@@ -112,6 +115,7 @@ class RepeatedActivity(WorkNode):
         if self.sequential:
             instance.adopt(body, wrapper.part)
         else:
+            # The body's own state part numbers its tokens from zero.
             instance.counters[name] = 0
             instance.adopt(body, name)
         progress.spawned += 1

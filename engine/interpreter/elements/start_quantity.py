@@ -30,5 +30,6 @@ class StartQuantity(Join):
         for waiting_token in waiting:
             instance.remove(waiting_token)
         del workflow.joining[self]
+        # The collected tokens are replaced by a single token at the activity.
         instance.set_out(workflow, [self.activity])
         return False

@@ -1,4 +1,4 @@
-"""Embedded sub-processes: a scope of their own in the same instance."""
+"""Embedded sub-processes, which have their own tokens and variables within the same instance."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ class SubProcess(WorkNode):
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
         subprocess = self.open(token)
+        # `starts` are the start events, and `begins` are other elements without an incoming flow.
         if not instance.begin(subprocess, [*subprocess.spec.starts, *subprocess.spec.begins]):
             instance.end_if_empty(subprocess)
         return False

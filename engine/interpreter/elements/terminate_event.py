@@ -17,6 +17,7 @@ class TerminateEvent(WorkNode):
 
     @override
     def register_pending_end(self, token: Token) -> None:
+        """Keep other tokens from entering further elements of the scope that this event is about to end."""
         token.workflow.top_workflow.endings.expect(token, token.workflow.host)
 
     @override
@@ -34,6 +35,7 @@ def end_scope(workflow: Any) -> None:
     instance: Instance = workflow.top_workflow
     instance.terminate_scope(workflow)
     if workflow.host is None:
+        # The host is the sub-process's own token, so the process itself has none.
         instance.end(EndKind.TERMINATED)
     else:
         instance.complete(workflow.host)

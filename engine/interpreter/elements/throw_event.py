@@ -1,4 +1,8 @@
-"""Throw and end events of signals, errors and escalations, and those with several events."""
+"""Throw and end events of signals, errors and escalations, and those with several events.
+
+A token's `workflow` holds the tokens of its process or sub-process, and its `host` is the sub-process's own token.
+`early_events` are thrown before the element's compensation, and `final_events` after it.
+"""
 
 from __future__ import annotations
 
@@ -108,6 +112,7 @@ class ThrowingEndEvent(ThrowEvent):
 
     @override
     def register_pending_end(self, token: Token) -> None:
+        """Keep other tokens from entering further elements of the scopes that this event is about to end."""
         instance: Instance = token.workflow.top_workflow
         for definition in self.final_events:
             if definition.kind is EventKind.TERMINATE:

@@ -1,4 +1,9 @@
-"""Publishes messages, and delivers errors, escalations and signals to the events that catch them."""
+"""Publishes messages, and delivers errors, escalations and signals to the events that catch them.
+
+A listener is a token that waits for an event. Its node (`task_spec`) has `beside_scope` set if it starts an event
+sub-process, and has a `host` if it is a boundary event. The `host` of a `workflow` is the token of that sub-process. A
+repeated activity has one wrapper token, marked by `many`, and a body token for each repetition.
+"""
 
 from __future__ import annotations
 
@@ -234,6 +239,7 @@ def _best_match(
                 catch_all = catch_all or (spec, definition)
             elif evaluate(definition.code, scope, instance.context, spec.element.id) == thrown.code:
                 return spec, definition
+            # `any_code` marks an event that has a code but also catches other codes.
             elif definition.any_code:
                 catch_all = catch_all or (spec, definition)
     return catch_all
