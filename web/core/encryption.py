@@ -1,4 +1,7 @@
-"""Encrypts secrets that the application must read again but must not store as plain text."""
+"""Encrypts secrets that the application must read again but must not store as plain text.
+
+In this module, "seal" means encrypt and authenticate.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The navigation: each role has a menu of at most six sections, and the pages of a section are its tabs."""
+"""Builds the navigation. Each role has a menu of at most six sections, whose pages are shown as tabs.
+
+Templates call the main menu the "rail". A user's `capacity` is the position in which they currently act.
+"""
 
 from __future__ import annotations
 
@@ -127,20 +130,20 @@ def menu_of(user: Any) -> tuple[MenuEntry, ...]:
     sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
     app = present_app()
     pages: dict[NavigationSection, list[NavigationPage]] = {section: [] for section in sections}
-    for place in sorted(places(), key=lambda place: place.section not in sections):
-        section = _section_for(place, sections)
-        if section is not None and may_open(app, place.endpoint, user):
-            pages[section].append(place)
+    for page in sorted(places(), key=lambda page: page.section not in sections):
+        section = _section_for(page, sections)
+        if section is not None and may_open(app, page.endpoint, user):
+            pages[section].append(page)
     current = _current_place()
     return tuple(
         MenuEntry(section, tuple(listed), cached_url_for(listed[0].endpoint), current in listed)
         for section, listed in pages.items()
-        if any(place.section is section for place in listed)
+        if any(page.section is section for page in listed)
     )
 
 
-def _section_for(place: NavigationPage, sections: Sequence[NavigationSection]) -> NavigationSection | None:
-    section: NavigationSection | None = place.section
+def _section_for(page: NavigationPage, sections: Sequence[NavigationSection]) -> NavigationSection | None:
+    section: NavigationSection | None = page.section
     while section is not None and section not in sections:
         # Administrators have no Plans entry. To them, plans are the cases of processes.
         section = PROCESSES if section is PLANS else section.fallback
@@ -158,14 +161,14 @@ def _current_menu() -> tuple[MenuEntry, ...]:
 def section_tabs() -> list[tuple[NavigationPage, str]]:
     """Return the tabs above the current page with their URLs. A detail page or a section's only page has none."""
     pages = next((entry.pages for entry in _current_menu() if entry.is_current), ())
-    if len(pages) == 1 or not any(place.is_requested for place in pages):
+    if len(pages) == 1 or not any(page.is_requested for page in pages):
         return []
-    return [(place, _tab_url(place)) for place in pages if not (place.national_only and own_unit())]
+    return [(page, _tab_url(page)) for page in pages if not (page.national_only and own_unit())]
 
 
-def _tab_url(place: NavigationPage) -> str:
-    filters = {name: request.args.get(name, "")[:_MAX_FILTER_LENGTH] or None for name in place.shared_filters}
-    return with_query(place.endpoint, **filters)
+def _tab_url(page: NavigationPage) -> str:
+    filters = {name: request.args.get(name, "")[:_MAX_FILTER_LENGTH] or None for name in page.shared_filters}
+    return with_query(page.endpoint, **filters)
 
 
 def rail_part(macro: str) -> str:
@@ -190,6 +193,6 @@ def _current_place() -> NavigationPage | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
     is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
     name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]
-    exact = next((place for place in places() if place.is_requested), None)
-    related = (place for place in places() if name in (place.endpoint.partition(".")[0], *place.blueprints))
+    exact = next((page for page in places() if page.is_requested), None)
+    related = (page for page in places() if name in (page.endpoint.partition(".")[0], *page.blueprints))
     return exact or next(related, None)

@@ -1,4 +1,7 @@
-"""The form in which an area declares what it contributes to the web application."""
+"""Defines how an area declares what it contributes to the web application.
+
+An area is a feature package, such as plans or budget. Areas are layered, and one may import only those below it.
+"""
 
 from __future__ import annotations
 
@@ -55,7 +58,7 @@ def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
 
 def declared_places(areas: Iterable[WebArea]) -> list[NavigationPage]:
     """Return the navigation entries of these areas in their order."""
-    return sorted((place for area in areas for place in area.navigation), key=lambda place: place.order)
+    return sorted((page for area in areas for page in area.navigation), key=lambda page: page.order)
 
 
 def declared_task_panels(areas: Iterable[WebArea]) -> Sequence[Callable[[Panels], None]]:

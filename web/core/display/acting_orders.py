@@ -1,4 +1,8 @@
-"""Describes the acting orders and absences under which a person does the work of another position."""
+"""Describes the acting orders and absences under which a person does the work of another position.
+
+An acting order is an official order that lets a substitute act in a position. A `Holder` is a person who may act in a
+position, and its `kind` and `order` are None unless they do so under such an order.
+"""
 
 from __future__ import annotations
 

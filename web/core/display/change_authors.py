@@ -29,7 +29,10 @@ def by_command(operator: str) -> str:
 def describe_authors(
     session: Session, actions: Collection[str], records: Iterable[RecordOrigin]
 ) -> dict[RecordOrigin, str]:
-    """Describe the author of each record. `actions` are the actions that can create these records."""
+    """Describe the author of each record. `actions` are the actions that can create these records.
+
+    A `RecordOrigin` is a tuple of the record's actor, its time and the ID of its change request.
+    """
     record_list = list(records)
     writers = authors_of_records(session, [(record, actions) for record in record_list])
     names = directory().names_then(session, set[str]().union(*writers) - {""})

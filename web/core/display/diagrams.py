@@ -1,4 +1,8 @@
-"""Lists the steps of a diagram in reading order, and finds an instance's position in the diagram."""
+"""Lists the steps of a BPMN diagram in reading order, and finds an instance's position in the diagram.
+
+A token marks an element at which a running instance currently is. A repair is an administrator's manual change to an
+instance, which can skip steps.
+"""
 
 from __future__ import annotations
 
@@ -75,6 +79,7 @@ def _find_skipped_steps(read: Reading, instance_id: str) -> dict[str, str]:
     """Return the steps that a repair skipped and that nobody has completed since."""
     skipped: dict[str, HistoryEntry] = {}
     for entry in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
+        # Each step of a repair is stored with its action ("act") and the IDs of its elements ("at").
         steps: Any = entry.details.get("steps", ())
         passed = (step for step in steps if step["act"] in {RepairAct.SKIP, RepairAct.LEAVE_OUT})
         skipped |= {element: entry for step in passed for element in step.get("at", ())}

@@ -1,4 +1,8 @@
-"""Explains on pages how a due date was calculated and which changes have moved it."""
+"""Explains on pages how a due date was calculated and which changes have moved it.
+
+A due date may depend on a "cycle date", which is a date in the schedule of a planning cycle. Templates and endpoints
+call a deadline a "clock", and the explanation its "due sum".
+"""
 
 from __future__ import annotations
 
@@ -63,7 +67,9 @@ def due_rule_context(rule: str, explanation: Explanation | None) -> dict[str, ob
         if explanation
         else [],
         "step": describe_cycle_date(cycle_date) if cycle_date is not None else None,
+        # Whether the due date is the cycle date itself, rather than a period before or after it.
         "stands": cycle_date is not None and cycle_date.distance is None,
+        # Whether the cycle's schedule was not yet set when the due date was calculated.
         "awaited": cycle_date is not None and explanation is not None and not _is_by_calendar(cycle_date, explanation),
     }
 

@@ -1,4 +1,7 @@
-"""Provides labels for an instance's audit entries, jobs, elements and incidents, for administrators."""
+"""Provides labels for a process instance's audit entries, jobs, elements and incidents, for administrators.
+
+An incident is a failure that stops part of an instance until an administrator resolves it.
+"""
 
 from __future__ import annotations
 
@@ -133,6 +136,7 @@ def picked_names(process: Process) -> dict[str, str]:
     """Return element names for a selection list. Duplicate names are qualified by the neighbouring steps."""
     elements = _elements_with_neighbours(process)
     name_counts = Counter((element.kind, element.name) for element in elements.values() if element.name)
+    # An unnamed step is described by its kind and neighbours, so a duplicate name is passed as the kind.
     return step_display_names(
         {
             key: replace(element, name="", kind=element.name)

@@ -1,4 +1,8 @@
-"""Looks up people and position titles in the staff register, in the reader's language."""
+"""Looks up people and position titles in the staff register, in the reader's language.
+
+A position, also called a group, is a role at a unit, such as `governor@TH-52`. A capacity is a position in which a
+person may act, either as its holder or as a substitute under an acting order.
+"""
 
 from __future__ import annotations
 
@@ -109,16 +113,19 @@ class OrganizationDirectory(Directory):
         order = {person: place for place, person in enumerate(people())}
         holders = capacities.capacities_of_any(session, order, at)
         titles = position_titles(session, {holder.position for holder in holders}, language=language())
-        homes: dict[str, list[DemoPerson]] = {}
+        people_by_area: dict[str, list[DemoPerson]] = {}
         for holder in sorted(holders, key=lambda holder: order[holder.person]):
             unit = split_group(holder.position)[1]
             capacity = _capacity(holder, titles[holder.position])
             title = f"{capacity.title} ({capacity.acting})" if capacity.acting else capacity.title
             person = DemoPerson(holder.person, holder.name, title, capacity.id)
-            homes.setdefault(province_of(unit) or unit, []).append(person)
-        units = unit_names(session, homes)
-        provinces_first = sorted(homes, key=lambda home: province_of(home) is None)
-        return [DemoUnit(unit_name(units[home], language=language()), tuple(homes[home])) for home in provinces_first]
+            people_by_area.setdefault(province_of(unit) or unit, []).append(person)
+        units = unit_names(session, people_by_area)
+        provinces_first = sorted(people_by_area, key=lambda area: province_of(area) is None)
+        return [
+            DemoUnit(unit_name(units[area], language=language()), tuple(people_by_area[area]))
+            for area in provinces_first
+        ]
 
 
 def _describe_colleagues(session: Session, people: Sequence[SelectablePerson]) -> Iterator[Colleague]:
@@ -149,6 +156,7 @@ def _title_parts(person: SelectablePerson, titles: Mapping[str, str]) -> Iterato
 
 def _capacity(holder: Holder, title: str) -> Capacity:
     role, unit = split_group(holder.position)
+    # For a substitute, `acting` cites the order and `in_place` is the title "acting for …".
     acting = in_place = ""
     if holder.kind is not None:
         acting = acting_order_description(holder)

@@ -1,4 +1,8 @@
-"""Describes paper records ("recorded from letter … by …") for pages, notifications and exports."""
+"""Describes paper records ("recorded from letter … by …") for pages, notifications and exports.
+
+A paper record is a decision, reply or signature that was made on paper and entered afterwards. Its `Provenance` names
+the letter, the person who recorded it and any second person who confirmed it.
+"""
 
 from __future__ import annotations
 
@@ -21,6 +25,7 @@ from workflows.plans.models import PaperRecordKind
 from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_around
 from workflows.plans.states import PlanLevel
 
+# The keys of caches in `Session.info`.
 _CACHE: Final = "provenance"
 _GRANTS: Final = "grants"
 _WARNINGS: Final = "confirmation_warnings"

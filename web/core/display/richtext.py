@@ -1,4 +1,8 @@
-"""Prepares the blocks of a chapter for macros/richtext.html, which draws them on staff and public pages."""
+"""Prepares the blocks of a chapter for macros/richtext.html, which draws them on staff and public pages.
+
+A block is a paragraph, heading, list item, table or figure, and a run is a piece of its text in one format. A live
+block is generated from current data. The book is the whole plan, through which numbering continues.
+"""
 
 from __future__ import annotations
 
@@ -155,9 +159,11 @@ class _Builder:
         rows = [[self._cell(cell, cell_key(block_id, row.id, cell.column)) for cell in row.cells] for row in table.rows]
         head = table.header_rows
         widths = [column.width for column in table.columns]
-        crosses = any(index + cell.rowspan > head for index, row in enumerate(table.rows[:head]) for cell in row.cells)
+        spans_out_of_header = any(
+            index + cell.rowspan > head for index, row in enumerate(table.rows[:head]) for cell in row.cells
+        )
         shares = [max(100 * width // sum(widths), 1) for width in widths] if all(widths) else []
-        return TableView(rows, 0 if crosses else head, shares)
+        return TableView(rows, 0 if spans_out_of_header else head, shares)
 
     def _cell(self, cell: Cell, key: str) -> CellView:
         text = cell_text(cell)

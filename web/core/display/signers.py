@@ -1,4 +1,8 @@
-"""Provides the names shown in a signature block: the signer, an acting deputy, or who skipped the step."""
+"""Provides the names shown in a signature block: the signer, an acting deputy, or who skipped the step.
+
+A capacity is the position in which a person signed. For a deputy, it includes the ID of the acting order, which is the
+official order that lets them sign for the holder.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ class SignatureBlock:
     """A signer's name and titles. `order` describes a deputy's acting order, shown beside the document."""
 
     name: str
+    # The lines with the signer's positions, shown under the name.
     posts: Sequence[str] = ()
     order: str = ""
 

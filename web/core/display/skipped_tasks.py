@@ -1,4 +1,8 @@
-"""Finds the tasks and decisions that administrators skipped, and builds their "Skipped by …" labels."""
+"""Finds the tasks and decisions that administrators skipped, and builds their "Skipped by …" labels.
+
+A step is skipped through a repair, which is a manual change to a running process instance. Plans record their skips by
+business key. For other instances, skips are read from the repair's audit entry.
+"""
 
 from __future__ import annotations
 
@@ -43,18 +47,21 @@ def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
 
 def skipped_value(read: Reading, instance: Instance, name: str) -> str:
     """Return the "Skipped by …" label for an instance variable whose outcome is "skipped"."""
+    # A variable that names a body, such as a committee, holds the result of that body's review.
     if "body" in (review := mapping(instance.variables.get(name))):
         return _skipped_review(read, instance.id, review, read.now)
     elements = read.deployments.process(instance.definition_id).elements
     skips = [
         skip for skip in skips_for_keys(read.session, [instance.business_key or ""]) if str(skip.run) == instance.id
     ]
-    steps = {
+    steps_setting_variable = {
         key
         for key, element in elements.items()
         if any(output.target.partition(".")[0] == name for output in element.outputs)
     }
-    last_skip = next((skip for skip in skips[::-1] if not steps or skip.element_id in steps), None)
+    last_skip = next(
+        (skip for skip in skips[::-1] if not steps_setting_variable or skip.element_id in steps_setting_variable), None
+    )
     return skipped_by_label(read, last_skip.people, last_skip.at) if last_skip is not None else ""
 
 
@@ -73,12 +80,14 @@ def skipped_tasks(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
     plan_skips = skips_for_keys(read.session, {task.business_key or "" for task in ended})
     plan_skips_by_task = {task: (skip.people, skip.at) for skip in plan_skips for task in skip.task_ids}
     other_instance_ids = {task.instance_id for task in ended if task.id not in plan_skips_by_task}
-    repaired = {
-        place: people for instance_id in other_instance_ids for place, people in _skipped_by_repairs(read, instance_id)
+    repair_authors_by_step = {
+        step_key: people
+        for instance_id in other_instance_ids
+        for step_key, people in _skipped_by_repairs(read, instance_id)
     }
     skips_by_task = {task.id: plan_skips_by_task[task.id] for task in ended if task.id in plan_skips_by_task}
     for task in ended:
-        if task.ended_at and (people := repaired.get((task.instance_id, task.element_id, task.ended_at))):
+        if task.ended_at and (people := repair_authors_by_step.get((task.instance_id, task.element_id, task.ended_at))):
             skips_by_task.setdefault(task.id, (people, task.ended_at))
     labels = {skip: skipped_by_label(read, *skip) for skip in set(skips_by_task.values())}
     return {task: labels[skip] for task, skip in skips_by_task.items()}
@@ -101,6 +110,7 @@ def repair_authors(repair: HistoryEntry) -> tuple[str, ...]:
 
 
 def _skipped_review(read: Reading, instance_id: str, review: Mapping[str, object], until: dt.datetime) -> str:
+    """Return the label of the latest skipped decision of the reviewing body, up to `until`."""
     decisions = select(Decision.id).join(Document, Document.id == Decision.document_id)
     body_decisions = decisions.where(
         Document.process_instance_id == int(instance_id), Decision.body == text(review, "body")
@@ -117,6 +127,7 @@ def _skipped_by_repairs(
     """Yield (instance ID, element ID, time) and the authors for each step that a person's repair skipped."""
     for repair in read.history.latest(instance_id, limit=_MAX_REPAIRS, kinds=("instance_repaired",)):
         for step in rows(repair.details.get("steps")) if repair.actor != SYSTEM.id else ():
+            # A repair step is stored with its action ("act") and the IDs of its elements ("at").
             if step.get("act") in {RepairAct.SKIP, RepairAct.LEAVE_OUT}:
                 for element in cast("Sequence[str]", step.get("at", ())):
                     yield (instance_id, element, repair.at), repair_authors(repair)

@@ -1,4 +1,7 @@
-"""The stages of a diagram as every page shows them, in the reader's language."""
+"""Labels the stages of a process diagram in the reader's language.
+
+A stage is a group of steps that pages show as one phase, such as "Write the draft".
+"""
 
 from __future__ import annotations
 
@@ -61,6 +64,7 @@ _COMPUTED_ROLES: Final[Mapping[str, LazyString]] = {
     "national_position": _l("National committee"),
 }
 """Labels for the variables with which the shipped diagrams assign tasks."""
+# Matches the role in a candidate group such as `governor@TH-52`.
 _ROLE: Final = re.compile(r"(\w+)@")
 
 

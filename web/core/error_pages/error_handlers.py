@@ -51,6 +51,7 @@ FORM_REDISPLAY_HOOK = "saanphaen_comes_back"
 class ErrorText:
     """The three sentences of an error page."""
 
+    # What happened, which data is safe, and what the user should do next.
     happened: LazyString
     safe: LazyString
     todo: LazyString
@@ -163,6 +164,7 @@ _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.N
 _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
 _PART_SUBMITTED = _l("Your office has handed this part in. It can only be read now.")
 _PART_SUBMITTED_REMEDY = _l("To change it, ask the plan's writers to give it to you again.")
+# The HTTP status for the `code` of a `DomainError`. Code 409 means that the data or its state has changed.
 DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
@@ -376,12 +378,15 @@ def error_page(
         page = _render_error_page(
             "public/error.html" if is_public_site_request(request) else "error.html",
             error_text=error_text,
+            # Whether the text is specific to this error, rather than the default for its status.
             has_own_words=text is not None,
             status=status,
             reference=reference,
+            # The form that the page offers to submit again.
             kept=submitted_form if offers_resubmit else None,
             texts=submitted_form.texts if submitted_form else (),
             too_long=too_long,
+            # The index of the form entry that holds the overlong text.
             to_shorten=submitted_form.place_of(too_long.text) if submitted_form and too_long else None,
             may_be_saved=may_be_saved,
             is_unread=is_unread(),

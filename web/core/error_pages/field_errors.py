@@ -61,12 +61,12 @@ _OUTDATED_PAGE_CODES: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """The message (`words`) for a rejected form, and the fields at which it can be shown."""
+    """The message for a rejected form, and the fields at which it can be shown."""
 
     words: str
     fields: tuple[str, ...] = ()
     is_outdated: bool = False  # the page's data has changed, and the user must see that before overwriting it
-    without_form: str = ""  # replaces `words` if the page no longer has the form
+    without_form: str = ""  # shown instead if the page no longer has the form
 
 
 def error_field_keys(error: DomainError) -> tuple[str, ...]:
@@ -99,6 +99,7 @@ def specific_error_message(error: DomainError | EngineError) -> str:
             "Send the plan back, or pass it on with your opinion.",
             body=label(BODIES, body),
         )
+        # `closed_up` removes the spaces around the committee's Thai name.
         return closed_up(message, body)
     rule = str(ERROR_MESSAGES.get(error.code, ""))
     limit = error.facts.get("limit")

@@ -1,4 +1,7 @@
-"""Lets a user who was denied access retry the page in another of their positions."""
+"""Lets a user who was denied access retry the page in another of their positions.
+
+A user may hold several positions (`capacities`), but acts in only one at a time (`capacity`).
+"""
 
 from __future__ import annotations
 

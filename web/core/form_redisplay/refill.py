@@ -1,4 +1,8 @@
-"""Refills a rejected form with the user's input, and shows the error above the form and at its field."""
+"""Refills a rejected form with the user's input, and shows the error above the form and at its field.
+
+It edits the HTML of the freshly rendered page, so that views need no code for this. Submitted values that cannot be put
+back into a control are called "unplaced".
+"""
 
 from __future__ import annotations
 
@@ -207,6 +211,7 @@ def _uncheck_missing(controls: Controls, entries: Entries) -> None:
 
 def _mark_error_field(controls: Controls, refusal: Refusal) -> str:
     """Show the error at its field and return the field's ID, or an empty string if there is no such field."""
+    # Schema-based inputs are named `v:<field key>`, with a suffix such as `:day` for a part of the field.
     fields = {
         name.removeprefix("v:").partition(":")[0]: named_controls[0]
         for name, named_controls in reversed(list(controls.items()))
@@ -218,13 +223,18 @@ def _mark_error_field(controls: Controls, refusal: Refusal) -> str:
     control.set("id", html_id)
     control.set("aria-invalid", "true")
     control.set("aria-describedby", f"{control.get('aria-describedby', '')} refused-error".strip())
-    box = next((ancestor for ancestor in control.iterancestors() if "field" in ancestor.classes), None)
-    if box is not None:
-        box.classes.add("has-error")
-    inside = next(
-        (ancestor for ancestor in control.iterancestors() if box is not None and ancestor.getparent() is box), control
+    field_wrapper = next((ancestor for ancestor in control.iterancestors() if "field" in ancestor.classes), None)
+    if field_wrapper is not None:
+        field_wrapper.classes.add("has-error")
+    wrapper_child = next(
+        (
+            ancestor
+            for ancestor in control.iterancestors()
+            if field_wrapper is not None and ancestor.getparent() is field_wrapper
+        ),
+        control,
     )
-    inside.addprevious(_render_macro("at_field", refusal.words))
+    wrapper_child.addprevious(_render_macro("at_field", refusal.words))
     _reveal(control)
     return html_id
 
@@ -247,6 +257,7 @@ def _describe_unplaced_values(
         for label_element in root.iterfind(".//label[@for]")
     }
     dates = whole_dates({name: submitted_values[-1] for name, submitted_values in entries.items()})
+    # A date is submitted in several parts, but listed once as a whole.
     days = {name.rpartition(":")[0]: dates[name] for name in unplaced if dates.get(name)}
     yield from (("", day) for day in days.values())
     for name, submitted_values in unplaced.items():

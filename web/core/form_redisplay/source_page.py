@@ -128,7 +128,7 @@ def _url_and_parents() -> Iterator[str]:
 
 
 def _is_unrecorded_get(url: str) -> bool:
-    """Return whether a URL is a GET route whose use is not recorded."""
+    """Return whether a URL is a GET route that records nothing, such as a log of who read a file."""
     with inner_request(url):
         route = routes_by_key(expected_routes()).get(("GET", request.endpoint or ""))
     return route is not None and route.trace is None

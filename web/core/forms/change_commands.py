@@ -1,4 +1,8 @@
-"""Submits change commands for the signed-in user, and shows the old and new values in their language."""
+"""Submits change commands for the signed-in user, and shows the old and new values in their language.
+
+A change command is an administrative change, such as an appointment. Depending on the two-person approval policy, it is
+applied at once or stored as a `ChangeRequest` for an administrator. Its "rows" are the differences that it makes.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +72,7 @@ class WaitsForAnother(Exception):
 
 
 class TranslatedDifference(NamedTuple):
-    """A `ApprovalDifference` in the reader's language."""
+    """An `ApprovalDifference` in the reader's language."""
 
     item: str
     before: str
@@ -190,6 +194,7 @@ def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
     presentation = presentation_of(command.kind)
     if presentation.title is not None:
         return str(presentation.title(read, command))
+    # `covers` lists the policy actions that the command performs.
     action = str(ACTION_LABELS[command.covers[0]])
     if presentation.subject is not None:
         return f"{action}: {presentation.subject(read, command)}"
@@ -250,6 +255,7 @@ def done_alone(*actions: str, outside: bool = False) -> bool:
     `outside` means that the form fills a position that the head of an office may not fill alone.
     """
     head_actions = {"account_access", *(HEAD_ACTIONS if outside else ())}
+    # Only administrators can open the approval route. Other users here are heads of offices.
     relevant_actions = actions if opens("operations.answer_act") else head_actions.intersection(actions)
     if not relevant_actions:
         return False
@@ -274,6 +280,7 @@ def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
 
 
 def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:
+    """Redirect to the request, or back to the form, with a notice in the warning style ("due")."""
     if not opens("operations.asked_act"):  # the head of an office
         flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
         return redirect(pending.back or request.script_root + request.path, code=303)

@@ -2,6 +2,9 @@
 
 The action is really executed. If it has effects on others that the page has not shown, it is rolled back and the page
 shows those effects. What the user confirmed is therefore what happens, even if somebody else acted in the meantime.
+
+`Effects.found` lists the effects, and `Effects.mark` is their fingerprint, which the confirmation sends back. The
+`fate` of an effect is its kind.
 """
 
 from __future__ import annotations
@@ -129,6 +132,7 @@ class Shown:
     `sought` is the search text, `found` is the number of matches, and `mark` is the fingerprint of the effects.
     """
 
+    # One sentence for each kind of effect, with its count.
     sums: Sequence[str]
     lines: Sequence[Line]
     found: int
@@ -186,6 +190,7 @@ def transact_shown(
     confirmed = confirmed_mark()
 
     def run_if_confirmed(uow: UnitOfWork) -> Result:
+        # Only the engine events that the action adds count towards its effects.
         since = len(uow.happened)
         result = act(uow)
         effects = effects_of(uow, since=since, further=further)
@@ -302,8 +307,10 @@ def _describe_outcome(effect: Effect) -> str:
             new = f"{new} {clock_time(effect.new_due)}"
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
     description = str(_OUTCOME_TEXTS[effect.fate])
+    # The affected task has a saved draft.
     if effect.is_typed:
         return str(_("%(what)s; what is typed in it is kept on its page", what=description))
+    # The affected plan still has a step to complete, to which the due date applies.
     if effect.owed is not None:
         description = str(_PENDING_WORK_TEXTS[effect.owed]) % {"what": description}
         return str(_("%(what)s; its unit has until %(date)s", what=description, date=due)) if due else description

@@ -1,4 +1,8 @@
-"""Plausibility questions about the answers in a form. The confirmation page asks them, and confirming accepts them."""
+"""Asks the user to confirm form answers that are valid but implausible, such as an unusually large amount.
+
+A confirmation page shows these "questions". Confirming resubmits the form with a "mark", a fingerprint of the doubtful
+answers, in the field `sure`. An answer that has changed since is therefore asked about again.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +31,7 @@ class Questions:
 
     texts: Sequence[str] = ()
     mark: str = ""  # the value of the field `sure` that accepts exactly these answers
+    # Whether the user has yet to confirm them.
     are_open: bool = False
 
 

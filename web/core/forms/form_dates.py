@@ -1,4 +1,8 @@
-"""Provides the dates that forms validate against: those of a plan and its cycle, and an office's holidays."""
+"""Provides the dates that forms validate against: those of a plan and its cycle, and an office's holidays.
+
+A form's date limit refers to such a date by name. The prefix `PLAN_DAY` names an event in the plan's history, and
+`CYCLE_DUE` names a due date in the schedule of the planning cycle.
+"""
 
 from __future__ import annotations
 

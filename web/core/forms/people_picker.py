@@ -1,7 +1,8 @@
 """Provides the search for people, positions and offices in form fields, and the endpoint for its script.
 
-A page defines the criteria for what can be chosen. Its script receives them encrypted, and they are valid only for the
-signed-in user in the current capacity. A user who may not open the page therefore cannot get names from the endpoint.
+A page defines the criteria for what can be chosen, such as `Among` for people. Its script receives them encrypted, and
+they are valid only for the signed-in user in the position (capacity) in which they currently act. A user who may not
+open the page therefore cannot get names from the endpoint.
 """
 
 from __future__ import annotations
@@ -63,9 +64,10 @@ class People:
         if text not in self._hits_by_text:
             matches = directory().find_people(self.read.session, text, self.among, self.read.now)
             options = self._options(matches.people)
-            left_out = _no_eligible_substitute_message() if self.among.held and text and not options else ""
+            # `held` restricts a search to the holders of some positions, as for substitutes.
+            exclusion_note = _no_eligible_substitute_message() if self.among.held and text and not options else ""
             self._hits_by_text[text] = Hits(
-                options, matches.more, closed=self.among.others is Others.NOBODY, left_out=left_out
+                options, matches.more, closed=self.among.others is Others.NOBODY, left_out=exclusion_note
             )
         return self._hits_by_text[text]
 
@@ -107,6 +109,7 @@ class Positions:
 
     read: Reading = field(kw_only=False)
     homes: tuple[str, ...]
+    # The positions that cannot be chosen because the person already holds them.
     without: tuple[str, ...] = ()
     _hits_by_text: dict[str, Hits] = field(default_factory=dict)
 
@@ -129,8 +132,10 @@ class Positions:
             already_held = [code for code in positions if code in self.without] if text else []
             titles = directory().group_titles(self.read.session, [*available[:SHOWN], *already_held])
             options = tuple(Option(titles[code], code) for code in available[:SHOWN])
-            left_out = _already_held_message(", ".join(titles[code] for code in already_held)) if already_held else ""
-            self._hits_by_text[text] = Hits(options, more=len(available) > SHOWN, closed=True, left_out=left_out)
+            exclusion_note = (
+                _already_held_message(", ".join(titles[code] for code in already_held)) if already_held else ""
+            )
+            self._hits_by_text[text] = Hits(options, more=len(available) > SHOWN, closed=True, left_out=exclusion_note)
         return self._hits_by_text[text]
 
     def chosen(self, code: str) -> Option | None:
@@ -241,6 +246,7 @@ def search() -> Response:
     with reading() as read:
         hits = _records(read, json.loads(among)).find(text)
     options = [{"code": option.code, "label": option.label, "explain": option.explain} for option in hits.options]
+    # The script shows the options in `found`, and the summary sentence in `said`.
     return jsonify(found=options, said=describe_hits(hits, text))
 
 

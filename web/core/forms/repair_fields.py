@@ -27,7 +27,10 @@ class EntryError:
 
 @dataclass(slots=True, kw_only=True)
 class TypedRepair:
-    """The input of a repair form, with its validation errors."""
+    """The input of a repair form, with its validation errors.
+
+    The administrator either picks an existing value to correct, or types a variable's name, kind and value.
+    """
 
     entry: str = ""  # the path of the picked value; if empty, `name`, `kind` and `value` are used
     answers: Mapping[str, Sequence[str]] | None = None  # all fields of forms, as typed

@@ -38,6 +38,7 @@ class Page:
     slug: str
     section: str
     order: int
+    # The roles, tasks and application pages to which this help page applies.
     roles: frozenset[str]
     tasks: frozenset[str]
     endpoints: frozenset[str]
@@ -85,7 +86,10 @@ def _sources(language: str) -> list[Path]:
 
 
 def _index_file(language: str) -> Path:
-    """Name the index after the pages and the code that parses and folds them, so that an outdated one is not found."""
+    """Return the index's path.
+
+    It contains a hash of the pages and the parsing code, so an outdated index is ignored.
+    """
     digest = hashlib.sha256()
     for path in (Path(__file__), Path(inspect.getfile(inspect.unwrap(fold))), *_sources(language)):
         digest.update(path.name.encode() + path.read_bytes())
@@ -113,6 +117,7 @@ def read_page(path: Path) -> Page:
         raise ValueError(f"{path}: the front matter must name one of these sections: {', '.join(SECTIONS)}.")
     markdown = MarkdownIt("commonmark", {"html": False})
     tokens = markdown.parse(source)
+    # The title and the summary each have an opening, an inline and a closing token.
     head = tokens[:6]
     body = tokens[6:]
     if [token.tag for token in head] != ["h1", "", "h1", "p", "", "p"]:

@@ -79,24 +79,24 @@ def recover_oversized_form() -> RecoveredForm:
 
 
 def _recover_urlencoded(first: bytes, last: bytes, *, is_whole: bool) -> RecoveredForm:
-    *early, cut = first.split(b"&", _MAX_ENTRIES)
-    query = b"&".join([*early, *last.rsplit(b"&", _MAX_ENTRIES)[1:]]).decode(errors="replace")
-    return RecoveredForm(parse_qsl(query, keep_blank_values=True), text_was_lost=bool(cut) or not is_whole)
+    *complete_pairs, truncated_pair = first.split(b"&", _MAX_ENTRIES)
+    query = b"&".join([*complete_pairs, *last.rsplit(b"&", _MAX_ENTRIES)[1:]]).decode(errors="replace")
+    return RecoveredForm(parse_qsl(query, keep_blank_values=True), text_was_lost=bool(truncated_pair) or not is_whole)
 
 
 def _recover_multipart(first: bytes, last: bytes, delimiter: bytes, *, is_whole: bool) -> RecoveredForm:
-    *early, cut = first.split(delimiter, _MAX_ENTRIES)
+    *leading_parts, truncated_part = first.split(delimiter, _MAX_ENTRIES)
     recovered = RecoveredForm()
-    for part in early[1:]:
+    for part in leading_parts[1:]:
         _read_part(part, recovered)
-    is_in_a_file = _read_part(cut, recovered, is_cut=True)
-    rest, *late = last.rsplit(delimiter, _MAX_ENTRIES)
-    for part in late[:-1]:
+    is_in_a_file = _read_part(truncated_part, recovered, is_cut=True)
+    part_after_gap, *trailing_parts = last.rsplit(delimiter, _MAX_ENTRIES)
+    for part in trailing_parts[:-1]:
         _read_part(part, recovered)
     if is_whole:
-        recovered.text_was_lost = not cut.startswith(b"--")  # the final delimiter ends with "--"
+        recovered.text_was_lost = not truncated_part.startswith(b"--")  # the final delimiter ends with "--"
     else:
-        recovered.text_was_lost = not is_in_a_file or _may_be_text(rest)
+        recovered.text_was_lost = not is_in_a_file or _may_be_text(part_after_gap)
     return recovered
 
 

@@ -73,10 +73,12 @@ def _has_session() -> bool:
 
 def _store(response: Response) -> str:
     token = secrets.token_hex(16)
-    sealed = SecretCipher(session["csrf_token"]).seal(response.get_data(as_text=True), purpose=_encryption_purpose())
+    encrypted_page = SecretCipher(session["csrf_token"]).seal(
+        response.get_data(as_text=True), purpose=_encryption_purpose()
+    )
     with unit_of_work(SYSTEM) as uow:
         uow.session.execute(delete(StoredPage).where(StoredPage.created_at < uow.now - LIFETIME))
-        uow.session.add(StoredPage(token=token, status=response.status_code, sealed=sealed, created_at=uow.now))
+        uow.session.add(StoredPage(token=token, status=response.status_code, sealed=encrypted_page, created_at=uow.now))
     return token
 
 

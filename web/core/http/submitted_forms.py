@@ -25,6 +25,7 @@ SENT_FROM = "proof_from"
 """The field that holds the URL of the page on which a form was first shown. The `csrf` macro writes it."""
 TRANSIENT_FIELDS = frozenset({"csrf_token", PROOF, SENT_FROM})
 """The fields that are dropped when a form is kept for resubmission."""
+# The forms of these blueprints handle passwords or sign-in codes, so they are never kept.
 _CREDENTIAL_BLUEPRINTS = frozenset(
     {
         "accounts",
@@ -37,6 +38,7 @@ _CREDENTIAL_BLUEPRINTS = frozenset(
         "own_factor",
     }
 )
+# Matches an email address, a URL or the number of an official letter.
 _ADDRESS_OR_NUMBER = re.compile(r"[^@]+@[^@]+\.\w+|https?://.+|[\d.]+/\d+")
 _INTERNAL_FIELD = re.compile(
     r"draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next|back_\w+|(was|paste_report|version):.+"
@@ -82,6 +84,7 @@ class SentForm:
 
 def whole_dates(entries: Mapping[str, str]) -> dict[str, str]:
     """Map the name of each date part to the complete date as it was typed, such as "๒๖ ธันวาคม ๖๙"."""
+    # Inputs are named `v:<field key>:<part>`, so `v:day` is a field called "day" and not a date part.
     fields = [name.removesuffix(":day") for name in entries if name.endswith(":day") and name != "v:day"]
     months = {str(number): name for number, name in enumerate(month_names(), 1)} if fields else {}
     dates: dict[str, str] = {}

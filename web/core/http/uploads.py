@@ -1,4 +1,8 @@
-"""Reads upload forms, checks the files as they are received, and explains why a file is rejected."""
+"""Reads upload forms, checks the files as they are received, and explains why a file is rejected.
+
+A file's role is its purpose in a plan, such as the plan document or an attendance sheet. A file belongs either to one
+edition (a numbered version of the plan) or to the plan as a whole.
+"""
 
 from __future__ import annotations
 
@@ -91,7 +95,11 @@ class UploadOptions:
         )
 
     def kind_instead_of(self, old: FileRole) -> FileRole:
-        """Return a replacement's role. It is the old one, unless the user chose one that partners cannot read."""
+        """Return the role of a file that replaces one with the role `old`.
+
+        The role stays, unless the user deliberately chose one for files that name people, which are hidden from partner
+        organisations.
+        """
         is_deliberate = self.role != self.proposed or old is FileRole.ATTACHMENT
         return self.role if self.role is not None and self.role in NAMING_PEOPLE and is_deliberate else old
 
@@ -103,7 +111,7 @@ class UploadOptions:
 
     @property
     def accompanies_answer(self) -> bool:
-        """Whether the files stay with the plan while its unit answers a body, when no new edition is submitted."""
+        """Whether the files stay with the plan while its unit answers a reviewing committee without a new edition."""
         return self.keep != "edition" and self.role in PLAN_WIDE_ROLES
 
     def problems(self, files: Sequence[FileStorage]) -> list[UploadProblem]:
@@ -150,7 +158,7 @@ class ReceivedFiles:
         self._is_committed = True
 
     def end(self) -> None:
-        """Delete the files, unless `stay` was called."""
+        """Delete the files, unless they were marked as committed."""
         if not self._is_committed:
             for _name, file in self.files:
                 file.drop()
@@ -165,14 +173,16 @@ def receiving(
     photographs: bool = False,
     kinds: Sequence[FileKind] = (),
 ) -> Iterator[ReceivedFiles]:
-    """Receive and check files one by one. They are deleted after the block unless `stay` was called."""
+    """Receive and check files one by one. They are deleted after the block unless marked as committed."""
     received = ReceivedFiles()
-    also = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPH_ROLES else ()))
+    extra_kinds = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPH_ROLES else ()))
     try:
         for file in files:
             name = file.filename or ""
             try:
-                received.files.append((name, store.receive(file.stream, name=name, declared=file.mimetype, also=also)))
+                received.files.append(
+                    (name, store.receive(file.stream, name=name, declared=file.mimetype, also=extra_kinds))
+                )
             except FileRefused as refusal:
                 received.problems.append(UploadProblem("upload-file", describe_file_refusal(refusal, name)))
             except (ScannerUnavailable, StoreFull) as error:

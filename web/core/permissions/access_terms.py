@@ -1,6 +1,7 @@
 """Defines the vocabulary of the access table, and builds the expectations that many routes share.
 
-A "line" of the table gives the response that each kind of user should get for one kind of object.
+The access table states who may use each route. Tests check the application against it, and a page shows it. A "line" of
+the table gives the response that each kind of user should get for one kind of object.
 """
 
 from __future__ import annotations
@@ -27,12 +28,14 @@ class ExpectedResponse(StrEnum):
 
 
 class AccessTarget(StrEnum):
-    """The object of a request, relative to an office in Lampang. "Far" objects are in another region."""
+    """The object of a request, as seen from Lampang, the sample province. "Far" objects are in another region."""
 
+    # The route is not about a specific object.
     NOTHING = "nothing"
     OWN_TASK = "own"
     OPEN_TASK = "open"
     COLLEAGUES_TASK = "colleague"
+    # The task that follows the user's own, at another office.
     NEXT_STEP = "next_step"
     FINISHED_TASK = "finished"
     OTHER_OFFICES_TASK = "other_office"
@@ -43,12 +46,14 @@ class AccessTarget(StrEnum):
     PLAN_IN_REGION = "region_plan"
     FAR_PLAN = "far_plan"
     FINISHED_PLAN = "finished_plan"
+    # A part of another plan, requested under the URL of the user's own plan.
     FOREIGN_PART = "foreign_here"
     CYCLE = "cycle"
     FINISHED_CYCLE = "finished_cycle"
     FAR_CYCLE = "far_cycle"
     OWN_RECORD = "own_record"
     FOREIGN_RECORD = "foreign_record"
+    # Any other object that exists, and one that does not.
     KNOWN = "known"
     UNKNOWN = "unknown"
     UNKNOWN_PLAN = "unknown_plan"
@@ -68,11 +73,14 @@ def _roles(*levels: UnitKind) -> frozenset[str]:
     return frozenset(role.code for role in ROLES.values() if role.level in levels)
 
 
+# The codes of the roles at each level of government. A cluster is a group of provinces.
 NATION: Final = _roles(UnitKind.NATION)
 REGION: Final = _roles(UnitKind.REGION)
 CLUSTER: Final = _roles(UnitKind.CLUSTER)
 PROVINCE: Final = _roles(UnitKind.PROVINCE)
+# The roles of units within a province that give it data and opinions.
 GUESTS: Final = _roles(*IN_PROVINCES)
+# Everybody who holds any role.
 IN_OFFICE: Final = frozenset(ROLES)
 SIGNED_IN: Final = IN_OFFICE | {NO_POSITION, ELSEWHERE}
 EVERYBODY: Final = SIGNED_IN | {ANONYMOUS}
@@ -80,6 +88,7 @@ ADMINISTRATORS: Final = frozenset({"system_admin"})
 AUDITORS: Final = frozenset({"auditor"})
 OVERSEERS: Final = ADMINISTRATORS | AUDITORS
 """The roles that may read the system's rules: process versions, repairs, escalation policies and orders."""
+# NESDC, the national planning agency, runs the planning cycles.
 CYCLE_DESK: Final = frozenset({"nesdc"})
 PLANNERS: Final = frozenset({"province_strategy"})
 CLUSTER_PLANNERS: Final = frozenset({"cluster_office"})
@@ -169,6 +178,7 @@ def task_lines(
     open_: ExpectedResponse,
     colleague: ExpectedResponse,
     next_step: ExpectedResponse,
+    # The response for each visible task. `open_` is one that nobody has claimed.
     finished: ExpectedResponse,
     repair: Mapping[AccessTarget, ExpectedResponse] | None = None,
 ) -> tuple[AccessLine, ...]:

@@ -1,4 +1,8 @@
-"""Handles two-person approval: who may approve, which requests are waiting, and how to request a repair."""
+"""Handles two-person approval: who may approve, which requests are waiting, and how to request a repair.
+
+Three things need a second administrator: a proposal (a new version of a process), a repair (a manual change to a
+running instance) and a change request (any other administrative change).
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ def may_approve_repair(read: Reading, author: str) -> bool:
 def approve_draft(
     uow: UnitOfWork, draft_id: int, *, revision: int, note: str = "", confirmed: Collection[str] = ()
 ) -> Draft:
-    """Approve a proposal. If it restores an earlier version, the scenarios that it undoes are set aside.
+    """Approve a proposal. If it restores an earlier version, the test scenarios that it undoes are set aside.
 
     Raises:
         NotAuthorized: The actor proposed or edited it, and is not the only administrator.
@@ -109,6 +113,7 @@ def request_repair_approval(plan: RepairPlan, reason: str) -> RepairRequested:
         if earlier_request is None:
             raise
         request = earlier_request
+    # "due" and "done" are the warning and success styles of a flashed message.
     if request.is_waiting:
         flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
     else:

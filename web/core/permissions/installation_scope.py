@@ -30,5 +30,5 @@ def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
     choices = area_choices(clusters_too=clusters_too)
     if units is None:
         return choices
-    above = {NATION} if clusters_too else {area for unit in units for area in areas_of_code(unit)}
-    return [(code, name) for code, name in choices if code in units or code in above]
+    enclosing_areas = {NATION} if clusters_too else {area for unit in units for area in areas_of_code(unit)}
+    return [(code, name) for code, name in choices if code in units or code in enclosing_areas]

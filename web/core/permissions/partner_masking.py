@@ -1,4 +1,8 @@
-"""Hides the names in a plan's texts, and the authors of opinions, from the plan's partners."""
+"""Hides the names in a plan's texts, and the authors of opinions, from the plan's partners.
+
+A partner is an organisation that contributes to a plan or is consulted on it. A plan's business key has the form
+`cycle/unit`, and a user's `capacity` is the position in which they currently act.
+"""
 
 from __future__ import annotations
 
@@ -64,6 +68,7 @@ def an_invited_office() -> str:
 
 def is_anothers_opinion(task: Task) -> bool:
     """Return whether a task asks an office other than the user's for its opinion."""
+    # `OPINING` is the process ID and element ID of the task that asks an office for its opinion.
     is_opinion = (task.process_id, task.element_id) == OPINING
     return is_opinion and not task.is_offered_to(current_user.person_id, current_user.all_groups)
 

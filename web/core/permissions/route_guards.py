@@ -1,4 +1,8 @@
-"""Enforces who may open each view. The application does not start if a view declares no access."""
+"""Enforces who may open each view. The application does not start if a view declares no access.
+
+The decorators store their declarations as attributes of the view function. A user may hold several positions
+(`capacities`), but acts in only one at a time (`capacity`).
+"""
 
 from __future__ import annotations
 

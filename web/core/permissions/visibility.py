@@ -1,4 +1,8 @@
-"""Decides which plans and tasks the user can see in the current capacity, for pages, lists and searches."""
+"""Decides which plans and tasks the user can see, for pages, lists and searches.
+
+This depends on the user's capacity, the position in which they currently act. A `Sight` describes the plans that are
+visible from a unit. A task's business key identifies its plan.
+"""
 
 from __future__ import annotations
 
@@ -122,6 +126,7 @@ def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
     if task.ended_at is None or not key or user.capacity is None:
         return False
     if withheld is not None:
+        # `withheld` holds an SQL query for the hidden business keys, and the query's parameters.
         (keys,) = withheld.keys.subquery().c
         if read.session.scalar(select(keys).where(keys == key).limit(1), dict(withheld.values)):
             return False

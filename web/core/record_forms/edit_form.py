@@ -1,4 +1,8 @@
-"""A form that changes a stored record, and never silently overwrites what a colleague saved in the meantime."""
+"""A form that changes a stored record, and never silently overwrites what a colleague saved in the meantime.
+
+A field's "version" is a hash of the value that the form first showed. Comparing it with the submitted and the stored
+value reveals who changed the field.
+"""
 
 from __future__ import annotations
 
@@ -62,6 +66,7 @@ class EditForm(Form, Generic[Record]):
         self.record = record
         self._stored = self._read_stored_values(record)
         self._state = digest(self.state_of(record))
+        # The submitted values, before they are merged with the stored ones.
         self._typed: dict[str, Any] | None = None
         self._fields_changed_by_others: list[str] = []
         self.initial = {**self._stored, **(initial or {})}
@@ -115,6 +120,7 @@ class EditForm(Form, Generic[Record]):
             return None
         if saved and self._fields_changed_by_others:
             labels = ", ".join(dict.fromkeys(str(self.fields[key].label) for key in self._fields_changed_by_others))
+            # "due" is the warning style of a flashed message.
             flash(_("Somebody else changed this in the meantime, and that was kept: %(fields)s", fields=labels), "due")
         return saved
 
@@ -258,6 +264,7 @@ class EditForm(Form, Generic[Record]):
         """Put the colleague's value into a field that the user did not touch, so that saving again keeps it."""
         field = self.fields[conflict.key]
         control = self.control(conflict.key)
+        # `control.shown` holds the texts that the form's inputs display, by input name.
         others = {name: texts for name, texts in control.shown.items() if name not in control.field.names()}
         control.shown = others | show_value(control.field, field.to_input(conflict.stored))
         message = _(
@@ -328,6 +335,7 @@ def _stored_cells(row: object, fields: Mapping[str, FormField[Any]]) -> dict[str
 
 def _attach_versions(bound: BoundForm, versions: Mapping[str, str]) -> None:
     """Give each control its version, so that no template can show a stored value without it."""
+    # Rows and their cells (which have a `scope`) are covered by the version of their list.
     controls = [
         control for control in bound.walk() if control.field.key and not control.row and not control.field.scope
     ]

@@ -1,4 +1,8 @@
-"""The base of declared fields, the set of fields that a form or a row has, and the field that holds rows."""
+"""Defines the base class of declared form fields, the set of fields in a form or row, and the `Rows` field.
+
+Each declared field is converted to a `task_forms.Field`, which that package (the "renderer") draws and validates.
+Conditions are written in FEEL, the expression language of process diagrams.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +92,10 @@ class FormField(Generic[Value]):
         return cast("Value", fields.values[self.key])
 
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        """Return the field for the renderer, with its texts in the reader's language."""
+        """Return the field for the renderer, with its texts in the reader's language.
+
+        `numbers` supplies an index that is unique within the form.
+        """
         return Field(
             index=next(numbers),
             type=self.control_type or FieldType.TEXTFIELD,

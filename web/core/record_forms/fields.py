@@ -1,4 +1,8 @@
-"""The types of fields that people fill in."""
+"""Defines the field types of declared forms, such as text, choice, date and money.
+
+`schema_field` describes a field for rendering and validation. `to_input` converts a stored value for display,
+`to_value` converts a valid answer back, and `in_words` formats a value for a message.
+"""
 
 from __future__ import annotations
 
@@ -365,7 +369,7 @@ class Number(FormField[Decimal | None]):
 
 
 class Money(FormField[Value]):
-    """An amount that is typed in baht and read in satang.
+    """An amount that is typed in baht and read in satang, which are hundredths of a baht.
 
     The user has to confirm an amount that is implausible beside `reference`, or else beside the stored amount.
     """

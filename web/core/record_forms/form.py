@@ -1,4 +1,8 @@
-"""Defines declared forms, which validate input, ask for confirmation, save and show domain errors."""
+"""Defines declared forms, which validate input, ask for confirmation, save and show domain errors.
+
+A subclass declares its fields as class attributes. They are rendered and validated by `task_forms`, whose `BoundForm`
+holds a `Control` for each field. A "question" asks the user to confirm a valid but implausible answer.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +52,8 @@ class Form(FieldSet):
         instance: Makes the HTML ids unique, if a page has several forms with the same fields.
     """
 
-    name_prefix: ClassVar[str] = ""  # "v:" keeps the input names of a form that was built like a task's
+    # the prefix of the HTML input names; "v:" gives the same names as a task form
+    name_prefix: ClassVar[str] = ""
 
     def __init__(self, initial: Mapping[str, object] | None = None, *, instance: object = "") -> None:
         super().__init__()
@@ -232,6 +237,7 @@ class Form(FieldSet):
         with current_or_new_reading() as read:
             self.check(read)
             questions = [] if self.errors else self.questions(read)
+        # The tokens keep the uploaded files attached while the confirmation page is shown.
         require_answers(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
 
     def _run(self, uow: UnitOfWork, act: FormAction[Result]) -> Result:
@@ -261,6 +267,7 @@ class Form(FieldSet):
         }
 
     def _decorate(self, bound: BoundForm) -> BoundForm:
+        """Return the bound form unchanged. `EditForm` overrides this and the next two methods to merge edits."""
         return bound
 
     def _value_to_save(self, key: str, /) -> Any:
@@ -287,6 +294,7 @@ class Form(FieldSet):
         return replace(field, input_id=f"{name}-{self.instance}" if self.instance else name, children=children)
 
     def _control_for(self, key: str, row: int | None) -> Control | None:
+        """Return the control for a top-level field, or for a cell in the row with this index."""
         if row is None:
             controls = [control for control in self.bound.walk() if not control.row and not control.field.scope]
             return next((control for control in controls if control.field.key == key and not control.hidden), None)

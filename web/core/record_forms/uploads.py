@@ -31,6 +31,7 @@ class FileField:
     required: bool = True
     after: str = ""  # the key of the field that it follows; by default it comes last
     hint: str = ""
+    # Whether PNG and JPEG images are accepted in addition to the configured file types.
     photographs: bool = True
     value: Attachment | None = None
     error: str = ""

@@ -69,35 +69,39 @@ class Merge:
     ) -> list[Cells]:
         """Return the rows to save. Rows that a colleague added come last."""
         remaining = {str(row[id_key]): row for row in stored}
-        seen = {row_id: dict(cells) for row_id, cells in shown.items()}
+        updated_versions = {row_id: dict(cells) for row_id, cells in shown.items()}
         merged: list[Cells] = []
         for position, row in enumerate(typed):
             row_id = str(row[id_key])
             if row_id in shown and row_id in remaining:
                 stored_row = remaining.pop(row_id)
-                cells = self._merge_cells(key, position, row, stored_row, seen[row_id])
+                cells = self._merge_cells(key, position, row, stored_row, updated_versions[row_id])
                 merged.append({**cells, id_key: stored_row[id_key]})
             elif not shown.get(row_id):
+                # The user added this row.
                 twin = _added_twin(row, id_key, remaining, shown)
                 merged.append({**row, id_key: remaining.pop(twin)[id_key] if twin else None})
             elif self.merges and _is_as_shown(row, shown[row_id]):
+                # A colleague removed a row that the user did not edit, so it stays removed.
                 self.preserved_keys.append(key)
             else:
+                # A colleague removed the row. Its empty version makes it a new row when the user saves again.
                 self.conflicts.append(Conflict(key, None, position))
-                seen[row_id] = {}
+                updated_versions[row_id] = {}
         adds_rows = any(row[id_key] is None for row in merged)
+        # The remaining stored rows were either added by a colleague or removed by the user.
         for row_id, row in remaining.items():
             if row_id not in shown and self.merges:
                 # Both may have added the same thing in different words, so the user sees the other row first.
                 if adds_rows and f"{_ADDED}{row_id}" not in shown:
                     self.conflicts.append(RemovedRow(key, row, stays=True))
-                    seen[f"{_ADDED}{row_id}"] = {}
+                    updated_versions[f"{_ADDED}{row_id}"] = {}
                 self.preserved_keys.append(key)
                 merged.append(row)
             elif row_id not in shown or not _is_as_shown(row, shown[row_id]):
                 self.conflicts.append(RemovedRow(key, row))
-                seen[row_id] = _digests(row, id_key)
-        self.versions[key] = json.dumps(seen)
+                updated_versions[row_id] = _digests(row, id_key)
+        self.versions[key] = json.dumps(updated_versions)
         return merged
 
     def _merge_cells(self, key: str, position: int, typed: Cells, stored: Cells, seen: dict[str, str]) -> Cells:

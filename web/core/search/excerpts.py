@@ -12,6 +12,7 @@ from workflows.core.search.terms import SearchTerms
 _ATTACHED: Final = "[\u0e31\u0e33-\u0e3a\u0e47-\u0e4e]"  # characters that must stay with the preceding consonant
 _TRAILING: Final = re.compile(f"{_ATTACHED}*")
 _EITHER_DIGIT: Final = {ord(str(digit)): f"[{digit}{chr(0x0E50 + digit)}]" for digit in range(10)}
+# The number of characters that an excerpt shows before the first match.
 _LEAD: Final = 30
 
 

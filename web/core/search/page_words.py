@@ -42,6 +42,7 @@ def read_searchable_text(
     endpoint: str, template: str, names: Iterable[LazyString | str], about: LazyString | str
 ) -> SearchablePageText:
     """Read the words of a page. Callers cache the result."""
+    # The headings are read from the template's source, in which they are translatable strings.
     markup = _markup(template) if template else ""
     labels = (*names, page_routes()[endpoint].does)
     titles: list[str] = []

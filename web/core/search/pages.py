@@ -23,31 +23,29 @@ _strip_tags: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 def is_listed(search: SearchRequest, endpoint: str) -> bool:
     """Return whether the search already offers an endpoint as a page of the navigation."""
-    return any(place.endpoint == endpoint and _searchable_words(place).rank(search) is not None for place in places())
+    return any(page.endpoint == endpoint and _searchable_words(page).rank(search) is not None for page in places())
 
 
 def _find_places(search: SearchRequest) -> list[tuple[Rank, NavigationPage]]:
     """Return the matching pages of the navigation that the user may open."""
-    ranked_places = []
-    for place in places():
-        if place.national_only and own_unit():
+    ranked_pages = []
+    for page in places():
+        if page.national_only and own_unit():
             continue
-        rank = _searchable_words(place).rank(search)
-        if rank is not None and opens(place.endpoint):
-            ranked_places.append((rank, place))
-    return ranked_places
+        rank = _searchable_words(page).rank(search)
+        if rank is not None and opens(page.endpoint):
+            ranked_pages.append((rank, page))
+    return ranked_pages
 
 
 @lru_cache(maxsize=512)
-def _searchable_words(place: NavigationPage) -> SearchablePageText:
-    return read_searchable_text(place.endpoint, place.template, [place.label], place.about)
+def _searchable_words(page: NavigationPage) -> SearchablePageText:
+    return read_searchable_text(page.endpoint, page.template, [page.label], page.about)
 
 
-def _describe_pages(_search: SearchRequest, matching_places: Sequence[NavigationPage]) -> Iterator[Result]:
-    for place in matching_places:
-        yield Result(
-            title=str(place.label), url=url_for(place.endpoint), icon=place.section.icon, context=[place.about]
-        )
+def _describe_pages(_search: SearchRequest, matching_pages: Sequence[NavigationPage]) -> Iterator[Result]:
+    for page in matching_pages:
+        yield Result(title=str(page.label), url=url_for(page.endpoint), icon=page.section.icon, context=[page.about])
 
 
 def _find_help(search: SearchRequest) -> Iterator[tuple[Rank, guide.Page]]:

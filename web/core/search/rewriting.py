@@ -17,6 +17,7 @@ _STOP_WORDS: Final = frozenset({"an", "and", "for", "of", "or", "the", "แล�
 _FILLER: Final = re.compile(
     "a|my|our|to|in|on|at|by|with|from|about|all|is|are|i|do|can|how|what|where|list|page|การ|ที่|ใน|กับ|หน้า|รายการ"
 )
+# GPP is the gross provincial product.
 _ACRONYMS: Final = {"gpp": "ผลิตภัณฑ์ จังหวัด"}
 
 

@@ -245,6 +245,7 @@ def _bytes(text: bytes | str) -> bytes:
 
 
 def _unavailable(server: SmtpServer, error: Exception, *, over_letter: bool = False) -> MailUnavailable:
+    """Wrap a connection error. `over_letter` means that it occurred while an email was being sent."""
     # The server's reply is left out, because it may repeat an address or a password.
     message = f"Expected the mail server {server.host}:{server.port} to take mail, but: {type(error).__name__}."
     reason = "no_access" if isinstance(error, smtplib.SMTPAuthenticationError) else "no_server"

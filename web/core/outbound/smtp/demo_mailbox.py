@@ -13,7 +13,7 @@ from web.core.outbound.smtp.reply_codes import MailRefused
 
 
 class DemoMailbox:
-    """Has the methods of an SMTP connection (`Line`), but opens no connection."""
+    """Has the methods of `SmtpConnection`, but opens no connection."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder / "mailbox"

@@ -96,6 +96,7 @@ def _failure(response: HttpResponse) -> MailUnavailable:
     """Report only status and error codes, because the provider's description may repeat a secret."""
     data = response.json_object()
     codes = [str(data["error"]) if data.get("error") in _ERRORS else f"HTTP-{response.status}"]
+    # Microsoft begins its description with an error code of this form.
     codes += re.findall(r"^AADSTS\d{1,10}", str(data.get("error_description")))
     is_refused = response.status in {HTTPStatus.BAD_REQUEST, HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
     answer = " ".join(codes)

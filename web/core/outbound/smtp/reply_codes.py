@@ -73,6 +73,7 @@ def recipient_error(code: int, text: bytes) -> MailRefused | MailUnavailable:
 
 def message_error(code: int, text: bytes) -> MailRefused | MailUnavailable:
     """Interpret the rejection of an email's content."""
+    # The enhanced status codes 5.6.x concern the content, and 5.7.x concern security or policy.
     final = _is_too_large(code, text) or _enhanced_status(text).startswith("5.6.")
     return _interpret_reply("message_refused", code, text, final=final)
 
