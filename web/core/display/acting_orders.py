@@ -52,9 +52,8 @@ def describe_acting_assignee(read: Reading, task: Task, eligible_holders: Sequen
     `eligible_holders` are the people who may act in one of the task's candidate positions.
     """
     assignee_holders = [holder for holder in eligible_holders if holder.person == task.assignee]
-    if (
-        not assignee_holders or assignee_holders[0].kind is None or assignee_holders[0].order is None
-    ):  # own positions come first
+    # A person's own positions are listed before those under an acting order.
+    if not assignee_holders or assignee_holders[0].kind is None or assignee_holders[0].order is None:
         return ""
     order = read.session.get_one(ActingOrder, assignee_holders[0].order)
     validity = period(order.valid_from, order.valid_to)

@@ -162,7 +162,16 @@ def _capacity(holder: Holder, title: str) -> Capacity:
         acting = acting_order_description(holder)
         in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
-    return Capacity(holder.capacity, role, unit, title, acting, groups, in_place, holder.name)
+    return Capacity(
+        id=holder.capacity,
+        role=role,
+        unit=unit,
+        title=title,
+        acting=acting,
+        groups=groups,
+        in_place=in_place,
+        holder=holder.name,
+    )
 
 
 def _present_unit() -> str:

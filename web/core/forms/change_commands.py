@@ -222,9 +222,8 @@ def submit_change(
     def build(uow: UnitOfWork) -> ChangeCommand[Result]:
         if isinstance(command, ChangeCommand):
             return command
-        lock_administration(
-            uow.session
-        )  # Commands take this lock first, so it must precede the lock on the form's record.
+        # Commands take this lock first, so it must precede the lock on the form's record.
+        lock_administration(uow.session)
         return command(uow)
 
     # a write conflict does not make the command invalid

@@ -50,9 +50,8 @@ class Page:
 
 def pages(language: str) -> Mapping[str, Page]:
     """Return the pages of a language by slug, in the order of the index. Each process reads them once."""
-    with (
-        _LOAD_LOCK
-    ):  # The Markdown library fills its URL tables on first use, which fails if two threads do it at once.
+    # The Markdown library fills its URL tables on first use, which fails if two threads do it at once.
+    with _LOAD_LOCK:
         return _read_pages(language)
 
 
