@@ -1,4 +1,7 @@
-"""Finds the catalogue that a request is about, and what the signed-in user may do with it."""
+"""Finds the catalogue that a request is about, and what the signed-in user may do with it.
+
+A catalogue holds the measures (statistics) of one province or cluster, and is identified by that unit's code.
+"""
 
 from __future__ import annotations
 

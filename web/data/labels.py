@@ -1,4 +1,7 @@
-"""The wording of periods, areas, dimensions, numbers and statuses. Templates know this module as `data_words`."""
+"""Translated labels for the periods, areas, categories, numbers and statuses of statistics.
+
+Templates use this module under the name `data_words`.
+"""
 
 from __future__ import annotations
 

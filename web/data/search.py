@@ -53,6 +53,7 @@ def _describe_hits(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator
             icon="graph-up",
             context=context,
             status=status,
+            # "due" is the warning style.
             tone="due" if is_overdue else "",
             text=measure.meaning,
             facts=values[:_RECENT_VALUES],

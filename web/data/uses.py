@@ -1,4 +1,4 @@
-"""Hooks that find where plans use a measure. The plans area implements them."""
+"""Hooks that find where plans use a measure (a statistic). The web code for plans implements them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Indexes and finds the measures of the data catalogues."""
+"""Indexes and finds the measures (statistics) of the data catalogues for the global search."""
 
 from __future__ import annotations
 

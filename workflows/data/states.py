@@ -1,4 +1,8 @@
-"""The codes that the data catalogue stores."""
+"""The codes that the data catalogue stores.
+
+A measure is one statistic, and a series holds its values for one area. A batch groups the values that were recorded
+together.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +62,7 @@ class Channel(StrEnum):
     SUBSCRIPTION = "subscription"
     API = "api"
     MANUAL = "manual"
+    # The measure's owner chose between sources that disagree.
     CHOICE = "choice"
     UNDO = "undo"
     WITHDRAWAL = "withdrawal"

@@ -1,4 +1,8 @@
-"""Reads and appends the versions of many values at once, and serialises the writers of a catalogue."""
+"""Reads and appends the versions of many values at once, and serialises the writers of a catalogue.
+
+A catalogue holds the statistics of a province or cluster. Its values are never overwritten: each change appends a
+version. A batch records who added a group of versions, and from which source.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +26,7 @@ T = TypeVar("T")
 _CHUNK_SIZE: Final = 5_000
 _ADVISORY_LOCK_KEY: Final = 5170045
 _MONTH: Final = r"(?:[ก-๎]{1,3}\.[ก-ฮ]\.|[ก-๎]{3,7}(?:คม|ยน|พันธ์))"
+# Matches what a citation adds to a publisher's name, such as "as of ...", a year or "revised".
 _EDITION: Final = re.compile(
     r"(?<![^ (,])(?:(?:(?:ข้อมูล|สืบค้น|ปรับปรุง|ประมวลผล)(?:ล่าสุด)? ?)?(?:ณ|เมื่อ|as of|updated) ?"
     rf"(?:วันที่|สิ้น|เดือน|ปี|\d|{_MONTH}|[a-z]+ \d)[^)]*"
@@ -29,6 +34,7 @@ _EDITION: Final = re.compile(
     r"|(?:ฉบับ)?(?:ปรับปรุง|แก้ไข|เบื้องต้น)(?: ?ครั้งที่ ?\d+)?|revised|updated|preliminary)(?![^ ),])|[(),]",
     re.IGNORECASE,
 )
+# The PostgreSQL type of each field of `Version`.
 _ARRAY_TYPES: Final = ("bigint", "text", "int", "text", "text", "text", "date", "text", "boolean", "bigint", "bigint")
 
 
@@ -40,11 +46,14 @@ class Version(NamedTuple):
     version: int
     kind: str
     number: str | None
+    # The reason why there is no number.
     missing: str | None
     expected_on: str | None
     status: str
+    # Whether the value arrived after it was due.
     late: bool
     batch_id: int
+    # The batch of the undo, withdrawal or choice between sources that created this version.
     decision_id: int | None = None
 
 
@@ -156,6 +165,7 @@ def add_batch(
         published_on=origin.published_on,
         undoes_id=undoes_id,
         recorded_by=actor.id,
+        # The position in which the actor was working.
         capacity=actor.capacity,
         recorded_at=now,
         **texts,

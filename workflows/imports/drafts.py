@@ -20,7 +20,7 @@ def draft_of(stored: StoredImport) -> dict[str, Any]:
 
 
 def update_draft(stored: StoredImport, **entries: object) -> None:
-    """Replace some of the saved entries."""
+    """Replace some of the user's saved entries."""
     stored.options = dump(options_of(stored) | {"draft": draft_of(stored) | entries})
 
 

@@ -1,4 +1,7 @@
-"""The tables of uploaded files (import_file) and of the choices that offices made (import_remembered_choice)."""
+"""The tables of uploaded files (import_file) and of remembered choices (import_remembered_choice).
+
+A choice is a user's decision on how to read a file, such as the meaning of a column.
+"""
 
 from __future__ import annotations
 
@@ -50,13 +53,14 @@ class StoredImport(Base):
     former_id: Mapped[int | None] = mapped_column(BIG)  # its id in the tables and URLs of an earlier release
     kind: Mapped[Txt]
     table_kind: Mapped[Txt]  # what its table was read as, such as projects or indicators
+    # What the file is imported into. `ImportKind` lists the meaning for each kind.
     scope: Mapped[Txt]
     state: Mapped[Txt]
     person_id: Mapped[Txt]
     name: Mapped[Txt]  # the file name
     sha256: Mapped[Txt | None]  # the hash of the file
     revision: Mapped[int]  # increases each time the file is read again or applied
-    source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the masked cells
+    source: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON: the cells, with personal data masked
     choices: Mapped[Txt]  # JSON: the user's `Choices`
     recalled: Mapped[Txt | None]  # JSON: the remembered choices that fitted the file
     interpretation: Mapped[Txt | None] = mapped_column(deferred=True)  # JSON
@@ -82,6 +86,7 @@ class RememberedChoice(Base):
     office: Mapped[Txt] = mapped_column(primary_key=True)  # the code of a unit
     kind: Mapped[Txt] = mapped_column(primary_key=True)  # projects, indicators, staff, opinions or holidays
     layout: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the headings; empty for any layout
+    # What the choice is about, as an `Aspect`.
     aspect: Mapped[Txt] = mapped_column(primary_key=True)
     heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
     value: Mapped[Txt]

@@ -1,4 +1,9 @@
-"""Access rules for editing. The planning office adds measures, and edits them as their owners do."""
+"""Declares who may use the routes that edit measures (statistics), for the access table.
+
+The planning office adds measures, and edits them as their owners do. Each row gives the response that some roles must
+get, followed by the response for other signed-in users. The response `UNKNOWN` is a 404, and `CHECKED` means that
+access is allowed but the input is rejected (422).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The form that describes a measure, and the log of its changes."""
+"""The form that describes a measure, and the log of its changes.
+
+A measure is one statistic in the catalogue of a province or cluster. Its owner is the office that keeps it up to date.
+The catalogue's own code as the owner stands for its planning office.
+"""
 
 from __future__ import annotations
 
@@ -72,6 +76,7 @@ class Count(WholeNumber[int | None]):
 class MeasureFields(Form):
     """The fields that the forms for adding and editing a measure share."""
 
+    # The HTML inputs are named "v:<field>", as in task forms.
     name_prefix = "v:"
 
     name = Text(_LABELS["name"], limit=MAX_LENGTHS["name"])

@@ -1,4 +1,7 @@
-"""The form that enters or corrects one value, and the questions that it can raise."""
+"""The form that enters or corrects one statistical value, and the confirmations that it can require.
+
+A measure is a statistic, and a series holds its values for one area and category.
+"""
 
 from __future__ import annotations
 
@@ -31,8 +34,10 @@ from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 class ValueForm(Form):
     """The form for one value of a measure. The URL's `series` and `period` set its initial values."""
 
+    # The HTML inputs are named "v:<field>", as in task forms.
     name_prefix = "v:"
 
+    # Either "S" and the id of an existing series, or the code of an area that has no series yet.
     target = Choice[str](_l("Area and group"))
     period = Text(_l("Period of the value"), hint=_l("For example 2567, Q1/2567 or 12/2567."), limit=60)
     number = Text(_l("Numeric value"), limit=70, required=False)
@@ -116,7 +121,10 @@ class ValueForm(Form):
 
 
 def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.date) -> None:
-    """Raise `OpenQuestions` about a jump, a future period, or a stored number that the form did not show."""
+    """Raise `OpenQuestions` until the user has confirmed an implausible entry.
+
+    This applies to a more than tenfold change, a future period, and replacing a number that the form did not show.
+    """
     observation = change.observation
     questions = []
     before = labels.number_text(change.before)
@@ -128,6 +136,7 @@ def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.d
     is_future = observation.period > period_containing(today, kind_of(observation.period, fiscal=observation.fiscal))
     if is_future and observation.number is not None and observation.status != Status.ESTIMATE:
         questions.append(_("This period has not begun yet. Check the year."))
+    # A confirmation carries this hash, so it is valid only for exactly this change.
     change_hash = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
     if questions and change_hash not in read_confirmed_marks(request.form.to_dict(flat=False)):
         raise OpenQuestions(

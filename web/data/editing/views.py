@@ -1,4 +1,8 @@
-"""The pages that change a measure or its values, and on which the owner chooses between sources that disagree."""
+"""The pages that change a measure (a statistic) or its values.
+
+A series holds a measure's values for one area and category. If two sources report different numbers for a period, the
+disagreement stays open until the measure's owner chooses one of them.
+"""
 
 from __future__ import annotations
 
@@ -42,6 +46,7 @@ from workflows.data.permissions import DataAccess
 from workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
+# A choice is submitted as "choice:<series id>:<period>" with "<chosen version>:<last version seen>".
 _CHOICE_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
 _CHOICE_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 

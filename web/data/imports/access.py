@@ -1,4 +1,7 @@
-"""Planning offices import any table, and other public offices import the measures that they own."""
+"""Declares who may use the routes that import statistics, for the access table.
+
+Planning offices import any table, and other public offices import the statistics that they own.
+"""
 
 from __future__ import annotations
 

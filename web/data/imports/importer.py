@@ -1,6 +1,7 @@
-"""Connects a data catalogue to the shared import flow.
+"""Connects the statistics catalogue of a province or cluster to the shared import flow.
 
-For an undo, the importer describes the values that change, and warns about those that are public or cited.
+The flow uploads a file, previews it, applies it and can undo it. Before an undo, the importer warns about values that
+are released as open data or cited by a plan as an indicator's baseline.
 """
 
 from __future__ import annotations
@@ -61,6 +62,7 @@ class DataImporter(TableImporter):
         if not may_import(access, catalogue):
             abort(403 if access.may_read(catalogue) else 404)
         self.scope = self.province = catalogue
+        # Users outside the planning office see only their own imports.
         self.only_own = not access.may_manage(catalogue)
 
     @classmethod
@@ -119,6 +121,7 @@ class DataImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         form = request.form
+        # "seen" is the fingerprint of the preview, and "confirmed" accepts more than tenfold changes.
         start_import(
             uow, stored, seen=form.get("seen", ""), confirmed="confirmed" in form, office=current_user_office()
         )
@@ -185,6 +188,7 @@ def _cell_name(read: Reading, code: str) -> str:
     return f"{measure.name} · {labels.series_label(series)} · {labels.period_label(period, series.period_kind)}"
 
 
+# Register how the preview of an undo displays the coded values in its list of differences.
 value_kind("data_cell", _cell_name)
 value_kind("data_number", lambda _read, code: labels.number_text(Decimal(code)))
 value_kind("data_missing", lambda _read, code: labels.reason_label(code))

@@ -1,4 +1,8 @@
-"""Prepares the preview of a file, which lists its measures and its values with the changes first."""
+"""Prepares the preview of a statistics import, which lists the file's measures and values.
+
+A measure is one statistic. The preview also shows example values from each table, with form fields for the choices
+(such as area, period and unit) with which the table was read.
+"""
 
 from __future__ import annotations
 

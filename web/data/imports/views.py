@@ -1,4 +1,8 @@
-"""The routes that upload and apply statistical tables, singly or several at once."""
+"""The routes that upload and apply statistical tables, singly or several at once.
+
+An upload is stored as a preview. The user can correct how it is read (its choices), which increases its revision, and
+then imports it into the data catalogue.
+"""
 
 from __future__ import annotations
 
@@ -88,6 +92,7 @@ def apply_files() -> Response:
                 imported += 1
             except DomainError:
                 skipped += 1
+    # "done" and "due" are the flash styles for success and for a warning.
     flash(_("Files imported: %(count)s", count=imported), "done" if imported else "due")
     if skipped:
         flash(_("Some files now differ from the stored values. Review each of them."), "due")
@@ -166,6 +171,7 @@ def _update_preview(importer: DataImporter, import_id: int, corrections: Submitt
             return False
         require_preview(stored, request.form.get("revision", type=int))
         if "measure" in changed:
+            # A name for the whole file replaces the names that were entered for single sheets.
             choices = {key: value for key, value in choices.items() if not key.startswith("context:measure")}
         parsed = flow.read_again(read, importer, stored, choices, **changed)
     transact(lambda uow: flow.save_reading(uow, importer, import_id, parsed, revision))

@@ -1,4 +1,7 @@
-"""Access rules for reading a catalogue. Another province's measure is treated as nonexistent."""
+"""Declares who may read the statistics catalogue, for the access table.
+
+A measure (statistic) of another province is treated as nonexistent.
+"""
 
 from __future__ import annotations
 

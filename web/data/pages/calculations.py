@@ -1,4 +1,4 @@
-"""Prepares the calculated yearly figures on a measure's page."""
+"""Prepares the calculated yearly figures, such as sums or growth rates, on the page of a statistic."""
 
 from __future__ import annotations
 
@@ -21,8 +21,10 @@ class Calculations(NamedTuple):
     formula: Formula
     choices: list[Formula]
     figures: list[YearFigure]  # newest first
-    public_years: set[str]  # The released values give the same figure for these years.
+    public_years: set[str]  # The values published as open data give the same figure for these years.
+    # True if it is unknown whether the measure's values should be summed or averaged.
     needs_aggregation: bool
+    # True if the URL cites a figure that is no longer current.
     is_citation_outdated: bool
 
 

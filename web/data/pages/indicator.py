@@ -1,4 +1,9 @@
-"""Prepares the indicator page: one value with its source, history, targets and comparisons."""
+"""Prepares the page of one statistic: a value with its source, history, targets and comparisons.
+
+A measure is the statistic, and a series holds its values for one area and category. A figure is one version of a value,
+and its batch records who entered it. A `MeasureUse` is a plan's indicator that is linked to the measure. Plans cite a
+value with a URL that names its exact version.
+"""
 
 from __future__ import annotations
 
@@ -57,19 +62,20 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     batches = values.batches_of(session, [*versions, *filter(None, [displayed])])
     plans = _plans_with_targets(series, uses)
     charts = sentences.charts_of(measure, series)
-    siblings = series_in_area(session, series)
+    area_series = series_in_area(session, series)
     comparison = compare(session, series, period)
-    drawn = _chart_window(figures, period)
-    has_line = sum(figure.number is not None for figure in drawn) > (0 if plans else 1)
+    charted_figures = _chart_window(figures, period)
+    has_line = sum(figure.number is not None for figure in charted_figures) > (0 if plans else 1)
     return {
         "period": period,
         "asked_period": requested_period,
         "shown": displayed,
         "current": current,
-        "lacks_total": len({sibling.dimension_key for sibling in siblings}) > 1
-        and all(count_partial_dimensions(sibling.dimensions) for sibling in siblings),
+        "lacks_total": len({sibling.dimension_key for sibling in area_series}) > 1
+        and all(count_partial_dimensions(sibling.dimensions) for sibling in area_series),
         "is_cited": cited is not None,
         "latest": next((figure for figure in figures if figure.period == series.latest_period), None),
+        # The first later period that is recorded without a number.
         "awaited": next(
             (figure for figure in figures if figure.period > max(period, series.latest_period or "")), None
         ),
@@ -77,8 +83,8 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "target_sentence": _target_sentence(displayed, plans, measure.unit),
         "plans": plans,
         "calculations": calculations_of(session, measure, series),
-        "history": charts.history(drawn, [plan.targets for plan in plans]) if has_line else None,
-        "is_history_cut": len(drawn) < len(figures),
+        "history": charts.history(charted_figures, [plan.targets for plan in plans]) if has_line else None,
+        "is_history_cut": len(charted_figures) < len(figures),
         "versions": versions,
         "batches": batches,
         "authors": _authors(session, list(batches.values())),
@@ -86,10 +92,10 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "province": province_around(series),
         "panels": [
             *_area_panels(session, charts, comparison, period),
-            *_breakdown_panels(session, charts, siblings, period),
+            *_breakdown_panels(session, charts, area_series, period),
         ],
         "area_options": area_options(session, measure, series),
-        "series_options": series_options(siblings, _("Total")),
+        "series_options": series_options(area_series, _("Total")),
         "periods": sorted({figure.period for figure in figures} | ({requested_period} - {""}), reverse=True),
     }
 
@@ -166,9 +172,9 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: AreaCompari
     return panels
 
 
-def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Series], period: str) -> list[BarPanel]:
-    figures = breakdown(session, charts.series, period) if len(siblings) > 1 else []
-    names = {sibling.id: labels.dimensions_label(sibling.dimensions) or _("Total") for sibling in siblings}
+def _breakdown_panels(session: Session, charts: SeriesCharts, area_series: list[Series], period: str) -> list[BarPanel]:
+    figures = breakdown(session, charts.series, period) if len(area_series) > 1 else []
+    names = {sibling.id: labels.dimensions_label(sibling.dimensions) or _("Total") for sibling in area_series}
     rows = [(names[figure.series_id], figure) for figure in figures if figure.series_id in names]
     if len(rows) <= 1:
         return []

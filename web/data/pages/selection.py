@@ -1,4 +1,7 @@
-"""Reads the series and period that a URL asks for, and lists the alternatives."""
+"""Reads the series and period that the URL of a statistic asks for, and lists the alternatives.
+
+A series holds the values of a measure (a statistic) for one area and one set of dimensions, such as sex.
+"""
 
 from __future__ import annotations
 

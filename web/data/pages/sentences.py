@@ -32,6 +32,7 @@ LEVELS: Final = {
     AreaLevel.PLACE: _l("Other places"),
 }
 _PERCENT: Final = frozenset({"ร้อยละ", "%", "เปอร์เซ็นต์", "percent", "per cent"})
+# Units such as ranks and degrees, for which a change in per cent is meaningless.
 _NO_RATIO: Final = re.compile("|".join([*_PERCENT, "อันดับ|ลำดับ|ระดับ|องศา|°|เดซิเบล|rank|level|degree"]), re.IGNORECASE)
 _MONTHS_AS_YEARS: Final = 24
 

@@ -1,4 +1,8 @@
-"""The routes of the catalogue, the province profile, the indicator page, its map and its downloads."""
+"""The routes of the data catalogue, the province profile, and a measure's page, map and downloads.
+
+A catalogue holds the measures (statistics) of one `unit`, which is a province or cluster. A series holds a measure's
+values for one area and category. A measure is expired when its next value is overdue.
+"""
 
 from __future__ import annotations
 
@@ -68,6 +72,7 @@ def index() -> str:
             owns_measures=not access.offices.isdisjoint(owners),
             today=today,
             owners=owners,
+            # The measures that have changed since they were published as open data.
             outdated=list(filter(access.may_edit, outdated_measures(read.session, unit))),
             wanted=criteria,
             is_filtered=criteria != MeasureFilter(),
@@ -101,6 +106,7 @@ def show_measure(measure_id: int) -> str:
     with reading() as read:
         measure = visible_measure(read, measure_id)
         series = selected_series(read.session, measure)
+        # The plan indicators that are linked to this measure.
         uses = MEASURE_USES.get()(read, measure)
         return render_template(
             "data/measure.html",

@@ -1,4 +1,7 @@
-"""Access rules for releasing and withdrawing, stated for a measure that the planning office owns."""
+"""Declares who may release a statistic as open data or withdraw it, for the access table.
+
+The expected responses are those for a measure (statistic) that the planning office owns.
+"""
 
 from __future__ import annotations
 

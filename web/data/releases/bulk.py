@@ -1,4 +1,7 @@
-"""Releases several measures with one form and one preview."""
+"""Releases several measures (statistics) as open data with one form and one preview.
+
+The form has a checkbox `use_<id>` for each measure. The terms of a release are its settings, such as the licence.
+"""
 
 from __future__ import annotations
 
@@ -71,6 +74,7 @@ def release() -> ResponseReturnValue:
             submission.add(read.session, measure, terms, f"_{measure.id}")
         if form.errors or "back" in request.form:
             return _render_form(listed, form), form.status
+        # Only the preview page sends "seen", which holds the hashes of the confirmed previews.
         if not request.form.get("seen"):
             return submission.preview_page(url)
     if submission.release():
@@ -82,11 +86,13 @@ def release() -> ResponseReturnValue:
 def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
     """Prefix each error in the form's summary with the name of the measure that it concerns."""
     names = {str(measure.id): measure.name for measure in measures}
-    owners = {
+    measure_names_by_input = {
         bound.first_input_id: names.get(str(bound.field.key).rpartition("_")[2]) for bound in form.walk() if bound.error
     }
     form.errors = tuple(
-        replace(error, message=f"{name}: {error.message}") if (name := owners.get(error.html_id)) else error
+        replace(error, message=f"{name}: {error.message}")
+        if (name := measure_names_by_input.get(error.html_id))
+        else error
         for error in form.errors
     )
 
@@ -104,6 +110,8 @@ def _editable_measures(measures: list[Measure]) -> list[Measure]:
 
 
 def _render_form(measures: list[Measure], form: BulkReleaseForm | None) -> str:
-    others = [measure for measure in measures if not current_access(DataAccess).may_edit(measure)]
-    later = max(len(measures) - len(others) - MAX_MEASURES, 0)
-    return render_template("data/releases/bulk.html", measures=measures, form=form, others=others, later=later)
+    read_only_measures = [measure for measure in measures if not current_access(DataAccess).may_edit(measure)]
+    deferred_count = max(len(measures) - len(read_only_measures) - MAX_MEASURES, 0)
+    return render_template(
+        "data/releases/bulk.html", measures=measures, form=form, others=read_only_measures, later=deferred_count
+    )

@@ -1,4 +1,8 @@
-"""The few fields of a release that cannot be derived from its measure."""
+"""The forms for releasing measures (statistics) as open data.
+
+They ask only for the terms (the settings of a release) that cannot be derived from the measure. A batch holds the
+values that were recorded together, for example from one file.
+"""
 
 from __future__ import annotations
 
@@ -29,10 +33,14 @@ _COLUMN_CODE: Final = re.compile(r"[\w.-]+", re.ASCII)
 
 
 class TermsForm(EditForm[Sequence[Measure]]):
-    """The names and terms of some measures. Its keys are `name`, `unit` and the fields of `Terms`, with a suffix."""
+    """The base form for the names and release terms of some measures.
 
+    Its keys are `name`, `unit` and the fields of `ReleaseTerms`, each with the measure's suffix.
+    """
+
+    # The HTML inputs are named "v:<field>", as in task forms.
     name_prefix = "v:"
-    merges = False  # Saving publishes exactly what the preview showed.
+    merges = False  # Concurrent edits are not merged, so saving publishes exactly what the preview showed.
 
     def suffix_of(self, _measure: Measure, /) -> str:
         """Return the suffix of a measure's field keys."""
@@ -105,6 +113,7 @@ class BulkReleaseForm(TermsForm):
 
     def __init__(self, read: Reading, measures: Sequence[Measure]) -> None:
         super().__init__(measures, {"licence": "cc-by"} | {f"use_{measure.id}": True for measure in measures})
+        # The shared email and licence inputs are not fields of any one stored measure.
         if not all(self.initial[f"contact_email_{measure.id}"] for measure in measures):
             self.add("contact_email", _email_field(stored=False))
         if not all(was_released(read.session, measure) for measure in measures):
@@ -113,7 +122,7 @@ class BulkReleaseForm(TermsForm):
         self._source_keys: dict[int, str] = {}
         self._add_source_fields(read)
         for measure in measures:
-            # The quotation marks keep a name that starts with "=" from being an expression.
+            # Form labels can hold expressions. The quotes and the split braces keep a name from being evaluated.
             group = Group(f"“{measure.name}”".replace("{{", "{ {"))
             self.add(f"use_{measure.id}", Checkbox(_("Release this measure"), stored=False, group=group))
             self.add_measure_fields(read, measure, {"group": group, "hide": f"=use_{measure.id} != true"})

@@ -1,4 +1,4 @@
-"""The wording that the preview of a release and its public page share."""
+"""The wording that the preview of an open-data release and its public page share."""
 
 from __future__ import annotations
 

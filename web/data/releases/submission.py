@@ -1,4 +1,8 @@
-"""Turns a submitted release form into previews, and releases them once they are confirmed."""
+"""Turns a submitted open-data form into previews, and releases the statistics once they are confirmed.
+
+The preview page sends the form's inputs (named "v:<field>") again as hidden fields. It adds "seen" with the hash of
+each preview, so that only data which the user saw is published.
+"""
 
 from __future__ import annotations
 
@@ -58,15 +62,20 @@ class MeasureSubmission:
 
     def preview_page(self, action: str) -> str:
         """Render the preview of the data that will become public."""
-        seen = " ".join(preview.sha256 for preview, _page in self._previews)
-        context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._hidden_fields), "action": action}
+        preview_hashes = " ".join(preview.sha256 for preview, _page in self._previews)
+        context = {
+            "previews": self._previews,
+            "seen": preview_hashes,
+            "sent": sent_again(self._hidden_fields),
+            "action": action,
+        }
         return render_template("data/releases/preview.html", words=labels, **context)
 
     def release(self) -> bool:
         """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
         proposals = list(self._proposals.values())
-        seen = request.form["seen"].split()
-        if not self._form.submit(lambda uow: release_all(uow, proposals, seen)):
+        preview_hashes = request.form["seen"].split()
+        if not self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes)):
             return False
         flash(_("The data is released."), "done")
         return True

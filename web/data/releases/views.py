@@ -1,4 +1,4 @@
-"""Shows the release form and its preview, and releases or withdraws a measure."""
+"""The pages that release a measure (a statistic) as open data after a preview, or withdraw it."""
 
 from __future__ import annotations
 
@@ -57,6 +57,7 @@ def release(measure_id: int) -> ResponseReturnValue:
             submission.add(read.session, measure, default_terms(read.session, measure))
         if form.errors or "back" in request.form:
             return _render_form(read, measure, form), form.status
+        # Only the preview page sends "seen", which holds the hash of the confirmed preview.
         if not request.form.get("seen"):
             return submission.preview_page(url_for(".release", measure_id=measure_id))
     if submission.release():

@@ -1,4 +1,7 @@
-"""Only a catalogue's planning office manages its subscriptions."""
+"""Declares who may use the routes for subscriptions to open datasets, for the access table.
+
+Only the planning office of a province or cluster manages its subscriptions.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The labels of schedules, and the cause and remedy of each failure."""
+"""The labels for subscriptions to CKAN datasets: their schedules, and each failure's cause and remedy."""
 
 from __future__ import annotations
 

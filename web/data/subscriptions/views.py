@@ -1,4 +1,8 @@
-"""The pages under /data/subscriptions. Changes are previewed and imported in the shared import flow."""
+"""The pages under /data/subscriptions.
+
+A subscription regularly downloads a dataset from a CKAN open-data portal for the statistics catalogue of a `unit` (a
+province or cluster). Changed tables are previewed and imported in the shared import flow.
+"""
 
 from __future__ import annotations
 
@@ -67,6 +71,7 @@ def add() -> Response | tuple[str, int]:
         transact(lambda uow: commands.subscribe(uow, unit, form.get("address", ""), selected))
     except CatalogueFailed as error:
         errors = [labels.failure_text(error.failure, error.detail)]
+        # Only the dataset picker has the search field "q", so show the error there.
         if "q" in form:
             return render_template("data/subscriptions/pick.html", unit=unit, selected=selected, errors=errors), 422
         return _list_page("data/subscriptions/index.html", errors=errors), 422
@@ -141,6 +146,7 @@ def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence
         total = 1
     else:
         datasets, total = ckan.search(search, address.filter, start=(number - 1) * PAGE_SIZE, rows=PAGE_SIZE)
+    # Store this response to a POST, so that the browser can be redirected to it.
     keep_page()
     with reading() as read:
         return render_template(

@@ -1,4 +1,7 @@
-"""Releases one or several measures under the names and units that their owner gives them for the public."""
+"""Releases measures (statistics) as open data, under the public names and units that their owner enters.
+
+The terms of a release are its settings, such as the description, keywords and licence.
+"""
 
 from __future__ import annotations
 
@@ -50,11 +53,11 @@ def propose(
     return ProposedRelease(measure.id, renamed.name, renamed.unit, terms), preview
 
 
-def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], seen: Sequence[str]) -> None:
-    """Rename and release all the measures or none. `seen` has the hash of each confirmed preview."""
-    if len(seen) != len(proposals):
+def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_hashes: Sequence[str]) -> None:
+    """Rename and release all the measures or none. `preview_hashes` identify the confirmed previews."""
+    if len(preview_hashes) != len(proposals):
         raise ReleaseOutdated
-    for proposal, sha256 in zip(proposals, seen, strict=True):
+    for proposal, sha256 in zip(proposals, preview_hashes, strict=True):
         measure = lock_measure(uow.session, proposal.measure_id, actor=uow.actor, now=uow.now)
         description = replace(description_of(measure), name=proposal.name, unit=proposal.unit)
         edit_measure(uow.session, measure.id, description, actor=uow.actor, now=uow.now)

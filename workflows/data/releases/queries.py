@@ -1,4 +1,8 @@
-"""Reads released data. These queries need no permission, and never return an unreleased value."""
+"""Reads open data. These queries need no permission, and never return an unreleased value.
+
+A release is a public copy of one measure (a statistic), with a series for each area and category. The last `Release`
+row of a measure is public unless it is a withdrawal. `catalogue` is the code of a province or cluster.
+"""
 
 from __future__ import annotations
 
@@ -49,16 +53,18 @@ def unwithdrawn_releases(session: Session, measure_ids: Collection[int]) -> Sequ
     return session.scalars(select(Release.id).where(Release.measure_id.in_(measure_ids), ~withdrawn)).all()
 
 
-def count_releases(session: Session, catalogue: str = "", words: str = "") -> int:
+def count_releases(session: Session, catalogue: str = "", search_text: str = "") -> int:
     """Count the public measures, optionally of one catalogue and with all these words in their title."""
-    return session.execute(select(func.count(Release.id)).where(*_listing_conditions(catalogue, words))).scalar_one()
+    return session.execute(
+        select(func.count(Release.id)).where(*_listing_conditions(catalogue, search_text))
+    ).scalar_one()
 
 
 def list_releases(
-    session: Session, catalogue: str = "", words: str = "", *, offset: int = 0, limit: int
+    session: Session, catalogue: str = "", search_text: str = "", *, offset: int = 0, limit: int
 ) -> Sequence[Release]:
     """Return a page of the public measures, in an order that a new release of a measure does not change."""
-    query = select(Release).where(*_listing_conditions(catalogue, words)).order_by(Release.measure_id)
+    query = select(Release).where(*_listing_conditions(catalogue, search_text)).order_by(Release.measure_id)
     return session.scalars(query.offset(offset).limit(limit)).all()
 
 
@@ -73,7 +79,10 @@ def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
 
 
 def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
-    """Return the public releases that contain a number from one of these batches. For staff only."""
+    """Return the public releases that contain a number from one of these batches. For staff only.
+
+    A batch holds the values that were recorded together, for example by one import.
+    """
     public = ReleasedValue
     same = (
         (SeriesValue.series_id == public.series_id)
@@ -90,10 +99,10 @@ def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Rel
     return session.scalars(query.where(Release.measure_id.in_(measures)).order_by(Release.measure_id)).all()
 
 
-def count_series(session: Session, release: Release, words: str = "") -> int:
+def count_series(session: Session, release: Release, search_text: str = "") -> int:
     """Count the series of a release that have all these words in their label."""
     query = select(func.count()).where(
-        ReleasedSeries.release_id == release.id, *_contains_words(ReleasedSeries.label, words)
+        ReleasedSeries.release_id == release.id, *_contains_words(ReleasedSeries.label, search_text)
     )
     return session.execute(query).scalar_one()
 
@@ -110,7 +119,7 @@ def main_series(session: Session, release: Release) -> ReleasedSeries:
 
 
 def largest_series(
-    session: Session, release: Release, reference: PublicValue, words: str = "", *, offset: int, limit: int
+    session: Session, release: Release, reference: PublicValue, search_text: str = "", *, offset: int, limit: int
 ) -> Sequence[ReleasedSeries]:
     """Return a page of a release's series, ordered by their number in the period of `reference`.
 
@@ -122,7 +131,11 @@ def largest_series(
         ReleasedValue.period == reference.period,
         ReleasedSeries.period_kind == reference.series.period_kind,
     )
-    query = select(ReleasedSeries).filter_by(release_id=release.id).where(*_contains_words(ReleasedSeries.label, words))
+    query = (
+        select(ReleasedSeries)
+        .filter_by(release_id=release.id)
+        .where(*_contains_words(ReleasedSeries.label, search_text))
+    )
     query = query.order_by(number.scalar_subquery().desc().nulls_last(), ReleasedSeries.position)
     return session.scalars(query.offset(offset).limit(limit)).all()
 
@@ -158,13 +171,13 @@ def released_values(
             yield PublicValue(by_id[series_id], value_period, number, status, sources[source])
 
 
-def _listing_conditions(catalogue: str, words: str) -> list[ColumnElement[bool]]:
+def _listing_conditions(catalogue: str, search_text: str) -> list[ColumnElement[bool]]:
     return [
         _IS_PUBLIC,
         *([Release.catalogue == catalogue] if catalogue else []),
-        *_contains_words(Release.title, words),
+        *_contains_words(Release.title, search_text),
     ]
 
 
-def _contains_words(column: InstrumentedAttribute[str], words: str) -> list[ColumnElement[bool]]:
-    return [column.icontains(word, autoescape=True) for word in words.split()[:_MAX_SEARCH_WORDS]]
+def _contains_words(column: InstrumentedAttribute[str], search_text: str) -> list[ColumnElement[bool]]:
+    return [column.icontains(word, autoescape=True) for word in search_text.split()[:_MAX_SEARCH_WORDS]]

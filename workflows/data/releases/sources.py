@@ -1,4 +1,8 @@
-"""Finds the measures that came from one file without a source, so that its source is entered only once."""
+"""Finds the statistics that came from one file without a named publisher.
+
+The open-data form uses this to ask for the publisher only once. A batch holds the values that were recorded together,
+and a measure is one statistic.
+"""
 
 from __future__ import annotations
 

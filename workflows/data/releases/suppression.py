@@ -1,6 +1,7 @@
-"""Protects the people in a table. It recognises rows about individuals, and chooses the values to hide.
+"""Protects individuals in a statistical table that is published as open data.
 
-A small count is never shown, and cannot be derived from one total minus its other parts or from a rate in the same row.
+This module recognises rows about single people, and chooses the values to hide. A small count is never shown, and
+cannot be derived from one total minus its other parts or from a rate in the same row.
 """
 
 from __future__ import annotations
@@ -30,10 +31,12 @@ _IDENTIFYING_HEADING: Final = re.compile(
     r"|ชื่อผู้(?:ป่วย|รับ(?!จ้าง|เหมา|สัมปทาน))|(?:full|first|last|sur)[ _]?name|(?:citizen|national)[ _]?id",
     re.IGNORECASE,
 )
+# Words such as "age" or "disabled", which show that "boys ..." labels a group rather than a child.
 _GROUP_WORDS: Final = re.compile(
     rf"{NO_PERSON.pattern}|ผู้|อายุ|วัย|ระดับ|ประเภท|ทั้งหมด|รวม|อื่น|ทั่วไป|พิการ|โรค|ตำบล|แรกเกิด|น้ำหนัก|ส่วนสูง|ปฐมวัย|"
     r"ชั้น|อนุบาล|ประถม|มัธยม|ที่|ใน|นอก|ไทย|ต่าง|ไร้|ยากจน|กำพร้า|ภาวะ|เตี้ย|อ้วน|ผอม|และ|เด็ก|ราย"
 )
+# These titles of children are also the ordinary words for "boy" and "girl".
 _CHILD_TITLES: Final = frozenset({"เด็กชาย", "เด็กหญิง"})
 _FULL_NAME: Final = re.compile(r"[ก-๎]{2,20} +(?:ณ )?[ก-๎]{2,30}")
 _ROW_NUMBER: Final = re.compile(r"^\d+[.)]? *")
@@ -87,6 +90,7 @@ def cells_to_hide(cells: Sequence[SuppressionCell], protected_columns: Collectio
     hidden = {index for index in small if cells[index].column in protected_columns}
     if not hidden:
         return hidden
+    # Each hidden cell needs further hidden cells in every sum that it belongs to, and so do those in turn.
     groups = _sum_groups(cells) + [(members, False) for members in _sums_across_columns(cells)]
     groups_of = defaultdict(list)
     for group_index, (members, _is_one_dimension) in enumerate(groups):
@@ -243,7 +247,11 @@ def _sum_groups(cells: Sequence[SuppressionCell]) -> list[tuple[list[int], bool]
 def _possible_totals(
     cell: SuppressionCell, kinds: tuple[str, ...]
 ) -> Iterator[tuple[str, str, tuple[str, frozenset[tuple[str, str]], str, str]]]:
-    """Yield each direction in which a cell can be added up, with the place that the total would have."""
+    """Yield each direction in which a cell can be added up, as (axis, detail, row key of the total).
+
+    The axis is one "dimension", all dimensions ("table"), the "nearest" larger area, a further "area", or "time". The
+    detail separates the different sums that have the same total.
+    """
     area = cell.area
     dimensions = cell.dimensions
     kind = cell.kind

@@ -1,4 +1,7 @@
-"""A read-only client of CKAN's Action API, version 3. Call it outside any transaction."""
+"""A read-only client of the Action API, version 3, of CKAN open-data portals.
+
+Call it outside any transaction.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The commands with which a planning office manages its subscriptions."""
+"""The commands with which a planning office manages its subscriptions.
+
+A subscription regularly downloads a dataset from a CKAN open-data portal for the statistics catalogue of a province or
+cluster. Each changed table becomes an import preview, which the subscription's owner reviews.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +23,7 @@ from workflows.data.subscriptions.results import close_preview, dismiss_notice, 
 from workflows.data.subscriptions.urls import parse_address
 from workflows.imports.errors import PreviewOutdated
 
-INTERVALS: Final = (1, 7, 30, 0)  # days
+INTERVALS: Final = (1, 7, 30, 0)  # days; 0 means only on request
 DEFAULT_INTERVAL: Final = 7
 
 

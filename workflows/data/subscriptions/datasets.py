@@ -1,4 +1,4 @@
-"""Reads the metadata of a CKAN dataset, and selects the resources that hold its tables."""
+"""Reads the metadata of a dataset on a CKAN open-data portal, and selects the resources with tables."""
 
 from __future__ import annotations
 

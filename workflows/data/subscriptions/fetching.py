@@ -1,4 +1,8 @@
-"""Downloads the tables of a dataset and compares them with the catalogue, without writing anything."""
+"""Downloads the tables of a subscribed CKAN dataset and compares them with the statistics catalogue.
+
+Nothing is written. Each table is read with the answers that the subscription's owner gave in its last import preview,
+such as the unit or the meaning of a column.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +29,7 @@ from workflows.imports.store import ParsedFile
 
 MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50
+# The key of the owner's answer about values that have no unit.
 _UNIT_QUESTION: Final = "unit:none"
 _SAME_TABLE: Final[tuple[Callable[[TableStatus, Resource], bool], ...]] = (
     lambda known, resource: known.table.resource == resource.id,

@@ -1,4 +1,7 @@
-"""The background job that refreshes a subscription, and the schedule that queues it."""
+"""The background job that refreshes a subscription, and the schedule that queues it.
+
+A refresh downloads a dataset from a CKAN open-data portal, and offers each changed table as an import preview.
+"""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ class TableState(StrEnum):
 
 
 class Subscription(Base):
-    """A CKAN dataset from which a catalogue is updated."""
+    """A dataset on a CKAN open-data portal, from which a province or cluster updates its statistics."""
 
     __tablename__ = "data_subscription"
     __table_args__ = (
@@ -44,6 +44,7 @@ class Subscription(Base):
     failure: Mapped[Txt] = mapped_column(default="")
     failure_detail: Mapped[Txt] = mapped_column(default="")
     failures: Mapped[int] = mapped_column(default=0)  # the number of consecutive failures
+    # The failure about which the owner was last notified, so that it is reported only once.
     reported_failure: Mapped[Txt] = mapped_column(default="")
     notices: Mapped[int] = mapped_column(default=0)  # a counter that makes each notification's key unique
 
@@ -61,6 +62,6 @@ class SubscribedTable(Base):
     import_id: Mapped[int | None] = mapped_column(BIG)  # no foreign key, because imports expire
     sha256: Mapped[Txt] = mapped_column(default="")  # the hash of the downloaded file
     fingerprint: Mapped[Txt] = mapped_column(default="")  # the hash of the changes that were offered last
-    answers: Mapped[Txt] = mapped_column(default="{}")  # JSON: `Answers`
+    answers: Mapped[Txt] = mapped_column(default="{}")  # JSON: the owner's `Answers` on how to read the table
     failure: Mapped[Txt] = mapped_column(default="")
     failure_detail: Mapped[Txt] = mapped_column(default="")

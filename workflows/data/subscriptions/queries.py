@@ -1,4 +1,8 @@
-"""Finds subscriptions and the states of their tables."""
+"""Finds subscriptions and the states of their tables.
+
+A subscription regularly downloads a CKAN dataset for the statistics catalogue of a province or cluster. A changed table
+waits as an import preview until someone applies or declines it.
+"""
 
 from __future__ import annotations
 

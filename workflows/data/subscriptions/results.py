@@ -1,4 +1,9 @@
-"""Stores the result of a refresh, schedules the next one and notifies the owner. Callers lock the subscription."""
+"""Stores the result of refreshing a subscription, schedules the next refresh and notifies the owner.
+
+A refresh downloads the tables of a CKAN dataset. A table's fingerprint is a hash of the changes that it would make, and
+is empty if there are none. New changes become an import preview for the owner to review. Callers must lock the
+subscription.
+"""
 
 from __future__ import annotations
 
@@ -138,6 +143,7 @@ def _notify(uow: UnitOfWork, subscription: Subscription, *, failed: bool) -> Non
     planners = possible_owners(uow.session, subscription.catalogue, uow.now)
     key = _notice_key(subscription)
     facts = {"subscription": subscription.id, "name": subscription.title, "failed": failed}
+    # These facts say in which position and why the recipient is notified.
     facts |= {"group": planner_of(subscription.catalogue), "as": "concerned"}
     people = [subscription.owner_id] if subscription.owner_id in planners else planners
     SUBSCRIPTION_NOTIFIER.get().send(uow, people, key, facts)

@@ -1,4 +1,8 @@
-"""Carries the owner's answers in a preview over to the next version of the table."""
+"""Remembers how to read a subscribed table from one download to the next.
+
+The subscription's owner answers questions in an import preview, such as what a column means. These choices are applied
+again to the next version of the table.
+"""
 
 from __future__ import annotations
 

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Final, NamedTuple
 
 FIELDS: Final = ("unit_of_measure", "unit_of_multiplier", "unit_of_multiplier_other")
+# The Thai values of the multiplier field: "ones", "other", "unknown", "none" and the powers of ten.
 _ONES: Final = "หน่วย"
 _OTHER: Final = "อื่นๆ"
 _UNSTATED: Final = frozenset({"-", "ไม่ทราบ"})
@@ -28,21 +29,26 @@ class PublishedUnit(NamedTuple):
 
 
 def published_unit(dataset: Mapping[str, str], resource: Mapping[str, str]) -> PublishedUnit:
-    """Join the unit and the multiplier, as in ล้านบาท. Both arguments have the keys in `FIELDS`."""
-    own_unit = resource["unit_of_measure"].strip("-")
-    unit = own_unit or dataset["unit_of_measure"].strip("-")
-    own_multiplier = _multiplier(resource, unit)
-    multiplier = own_multiplier or _multiplier(dataset, unit)
-    within_unit = _MULTIPLIER.search(unit)
-    if multiplier in {"", _ONES} or (within_unit and within_unit[0] == multiplier):
+    """Join the multiplier and the unit, as in ล้านบาท (million baht).
+
+    Both arguments have the keys in `FIELDS`.
+    """
+    resource_unit = resource["unit_of_measure"].strip("-")
+    unit = resource_unit or dataset["unit_of_measure"].strip("-")
+    resource_multiplier = _multiplier(resource, unit)
+    multiplier = resource_multiplier or _multiplier(dataset, unit)
+    multiplier_in_unit = _MULTIPLIER.search(unit)
+    if multiplier in {"", _ONES} or (multiplier_in_unit and multiplier_in_unit[0] == multiplier):
         return PublishedUnit(unit)
     if not unit:
         return PublishedUnit(candidates=(multiplier,))
     if not _MULTIPLIER.fullmatch(multiplier):
         return PublishedUnit(candidates=(f"{unit} ({multiplier})", unit))
-    if within_unit:
+    if multiplier_in_unit:
         return PublishedUnit(candidates=(unit, multiplier + unit))
-    if own_unit and not own_multiplier:  # The resource may repeat the dataset's unit, or replace its multiplier too.
+    if (
+        resource_unit and not resource_multiplier
+    ):  # The resource may repeat the dataset's unit, or replace its multiplier too.
         return PublishedUnit(candidates=(multiplier + unit, unit))
     return PublishedUnit(multiplier + unit)
 

@@ -1,4 +1,4 @@
-"""Groups the findings of a file by their cause, so that pages and commands report each cause once.
+"""Groups the findings (problems) of an imported file by cause, so that each cause is reported once.
 
 Readers and stored imports keep one finding for each row, because previews and downloads show it beside that row.
 """

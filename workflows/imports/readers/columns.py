@@ -1,4 +1,7 @@
-"""Applies the meanings that a user has given the columns of a table."""
+"""Applies the meanings (fields) that a user has given the columns of an imported table.
+
+A `SheetColumn` has its position in `at` and its stacked header cells in `levels`.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +20,7 @@ ColumnFields = Mapping[str, str]
 
 IGNORE: Final = "ignore"
 NOT_READ: Final = "remark"
+# The fields that several columns of one table can have.
 _REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other", "tree_code", "tree_level")
 _MAX_KEY_LENGTH: Final = 200
 
@@ -37,7 +41,7 @@ def columns_by_key(table: SheetTable) -> dict[str, SheetColumn]:
 def with_meanings(table: SheetTable, meanings: Mapping[int, str], ignored: str | None) -> SheetTable:
     """Return a table with the chosen fields.
 
-    A column that was detected as the same field is then ignored, if it was the only one.
+    If exactly one other column was detected as the same field, that column gets the field `ignored`.
     """
     columns = {column.at: column for column in table.columns}
     for position, field in meanings.items():

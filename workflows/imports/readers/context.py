@@ -1,4 +1,7 @@
-"""Reads values that a sheet name or table title states for all rows, such as their office or date."""
+"""Reads values that an imported sheet's name or title states for all rows, such as their office or date.
+
+The `Interpreter` records each proposed value, and replaces it with the user's choice if there is one.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The errors for files that cannot be read as a list."""
+"""The errors for uploaded files that cannot be read as a list, which means a table of records."""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Shared code for tables of figures. It recognises years as headings, reads rows and reports what it skips."""
+"""Shared code for importing tables of figures, such as project budgets and statistics.
+
+It recognises years as headings, reads rows, and reports what it skips as findings. A field is the meaning of a column.
+The `Interpreter` holds the user's corrections and records the role of each row.
+"""
 
 from __future__ import annotations
 
@@ -107,7 +111,10 @@ def figures_kind(
     fields: Sequence[str],
     required: str,
 ) -> TableKind:
-    """Describe a kind of table whose headings can be years."""
+    """Describe a kind of table whose headings can be years.
+
+    `is_enough` decides whether a set of recognised fields identifies such a table.
+    """
     return TableKind(
         field_of=field_of,
         is_enough=is_enough,
@@ -131,21 +138,21 @@ def read_figures(
     Raises:
         FileUnreadable: The file has nothing of this kind.
     """
-    lines: list[RecordT] = []
+    records: list[RecordT] = []
     findings: list[ReaderFinding] = []
     for sheet in opened.sheets:
         tables = sheet_tables(sheet, interpreter, table_kind)
-        sheet_lines = list(read(tables[0].sheet, tables, findings)) if tables else []
-        for line in sheet_lines:
-            interpreter.roles.setdefault(line.at, RowRole.DATA)
-        lines += sheet_lines
-        if sheet_lines:
+        sheet_records = list(read(tables[0].sheet, tables, findings)) if tables else []
+        for record in sheet_records:
+            interpreter.roles.setdefault(record.at, RowRole.DATA)
+        records += sheet_records
+        if sheet_records:
             findings += _figures_above(tables[0], interpreter)
         elif sheet.rows:
             findings.append(ReaderFinding(code=Code.SHEET_UNUSED, sheet=sheet.name))
-    if not lines:
+    if not records:
         raise no_table(kind, ())
-    return lines, findings
+    return records, findings
 
 
 def _figures_above(table: SheetTable, interpreter: Interpreter) -> Iterable[ReaderFinding]:
@@ -178,7 +185,7 @@ def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
     Values can look like years, so the decision also depends on the rows above.
     """
     data_rows: set[int] = set()
-    headings: set[tuple[tuple[int, ...], bool]] = set()
+    known_year_headers: set[tuple[tuple[int, ...], bool]] = set()
     follows_title = True
     has_years = False
     label_column: int | None = None  # the first column with a known heading
@@ -188,9 +195,9 @@ def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
         years = _years_alone(row, field_of)
         if years is None or (label_column is not None and _is_year_label(row, years, label_column)):
             data_rows.add(row.number)
-        elif years and (years, _names_province(row)) not in headings:
+        elif years and (years, _names_province(row)) not in known_year_headers:
             fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := format_cell_value(value)))]
-            is_named = any(field and not field.startswith(YEAR_FIELD_PREFIX) for field in fields)
+            has_known_heading = any(field and not field.startswith(YEAR_FIELD_PREFIX) for field in fields)
             # includes years such as 2566 (p)
             cell_fields = (field_of(format_cell_value(value)) or "" for value in row.values)
             all_years = [
@@ -198,34 +205,42 @@ def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
                 for field in cell_fields
                 if field.startswith(YEAR_FIELD_PREFIX)
             ]
-            steps = [
+            consecutive_steps = [
                 abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(all_years)
             ]
-            are_consecutive = 2 * sum(steps) >= len(steps) and (
-                not fields or (bool(steps) and years[0] > _MAX_SHORT_YEAR)
+            are_consecutive = 2 * sum(consecutive_steps) >= len(consecutive_steps) and (
+                not fields or (bool(consecutive_steps) and years[0] > _MAX_SHORT_YEAR)
             )
-            is_first = not data_rows and (label_column is None or not any(row.values[: label_column + 1]))
+            precedes_data = not data_rows and (label_column is None or not any(row.values[: label_column + 1]))
             are_consecutive = are_consecutive or (
-                is_first and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _MAX_SHORT_YEAR
+                precedes_data and len(years) > 1 and list(years) == sorted(set(years)) and years[0] > _MAX_SHORT_YEAR
             )
-            first = next(format_cell_value(value) for value in row.values if value is not None)
-            begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
-            is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _MAX_SHORT_YEAR
+            first_text = next(format_cell_value(value) for value in row.values if value is not None)
+            begins_with_label = any(map(str.isalpha, first_text)) and not has_known_heading and not field_of(first_text)
+            is_all_headings = (
+                has_known_heading and len(set(fields)) > 1 and all(fields) and min(years) > _MAX_SHORT_YEAR
+            )
             corner = tuple(takewhile(lambda value: read_number(value) is None, row.values))
-            is_sequence = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _MAX_SHORT_YEAR)
+            # An empty corner and two-digit years are weak evidence, so each requires one more consecutive year.
+            is_sequence = all(consecutive_steps) and len(consecutive_steps) >= (not any(corner)) + (
+                min(years) <= _MAX_SHORT_YEAR
+            )
             if corner and corner in corners and is_sequence:
-                headings.add((years, _names_province(row)))  # The table continues with further years.
+                known_year_headers.add((years, _names_province(row)))  # The table continues with further years.
             elif min(years) <= _MAX_SHORT_YEAR < max(years) or (
-                begins_with_label and label_column is not None and not follows_title and (has_years or not is_first)
+                begins_with_label
+                and label_column is not None
+                and not follows_title
+                and (has_years or not precedes_data)
             ):
                 data_rows.add(row.number)  # values that look like years
             elif (
-                (is_all_headings and not TOTAL.match(first))
-                or (is_named and are_consecutive)
-                or ((is_named or are_consecutive) and (follows_title or not has_years))
+                (is_all_headings and not TOTAL.match(first_text))
+                or (has_known_heading and are_consecutive)
+                or ((has_known_heading or are_consecutive) and (follows_title or not has_years))
                 or (are_consecutive and len(years) > 1 and _names_fields(above, field_of))
             ):
-                headings.add((years, _names_province(row)))
+                known_year_headers.add((years, _names_province(row)))
                 corners.add(corner)
             else:
                 data_rows.add(row.number)
@@ -309,22 +324,25 @@ class RowReader:
         self,
         table: SheetTable,
         used_columns: Collection[int],
-        figures: Collection[int],
+        figure_columns: Collection[int],
         ends_notes: Callable[[str], bool] = lambda _text: False,
     ) -> list[RowCells]:
-        """Return the rows of a table, and report each non-empty column that is not in `used_columns`."""
-        left_out, findings = find_skipped_columns(table, figures)
+        """Return the rows of a table, and report each non-empty column that is not in `used_columns`.
+
+        `ends_notes` recognises a line below a note that does not continue that note.
+        """
+        skipped_columns, findings = find_skipped_columns(table, figure_columns)
         self._findings += [*findings, *row_findings(table)]
         if table.span:
             width = max((len(row.values) for row in table.rows), default=0)
-            left_out = {*left_out, *(column for column in range(width) if column not in table.span)}
+            skipped_columns = {*skipped_columns, *(column for column in range(width) if column not in table.span)}
         data_rows: list[RowCells] = []
-        is_signed = in_note = False
+        in_signature = in_note = False
         for row in self._without_dittos(table.rows):
             visible = (
                 (column, value)
                 for column, value in enumerate(row.values)
-                if value is not None and column not in left_out
+                if value is not None and column not in skipped_columns
             )
             texts = {
                 column: text
@@ -332,8 +350,11 @@ class RowReader:
                 if (text := tidy(value) if isinstance(value, str) else format_cell_value(value))
             }
             row_texts = list(texts.values())
-            has_figures = any(column in figures and read_number(row.values[column]) is not None for column in texts)
-            is_signed = not has_figures and is_signature(row_texts, is_signed=is_signed)
+            has_figures = any(
+                column in figure_columns and read_number(row.values[column]) is not None for column in texts
+            )
+            in_signature = not has_figures and is_signature(row_texts, is_signed=in_signature)
+            # A line that begins with "table", "project group" or "issue" is a new heading.
             continues_note = (
                 in_note and len(row_texts) == 1 and not row_texts[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
             )
@@ -342,15 +363,15 @@ class RowReader:
                 and not has_figures
                 and ((continues_note and not ends_notes(row_texts[0])) or is_note(row_texts))
             )
-            if in_note or is_signed or not row_texts:
+            if in_note or in_signature or not row_texts:
                 place = RowLocation(self._sheet.name, row.number)
                 if self._interpreter.chosen_role(place):
-                    in_note = is_signed = False
+                    in_note = in_signature = False
                 else:
                     self._interpreter.roles.setdefault(place, RowRole.NOTE)
             if in_note:
                 self.notes.append(" ".join(row_texts))
-            elif row_texts and not is_signed:
+            elif row_texts and not in_signature:
                 data_rows.append(
                     RowCells(
                         RowLocation(self._sheet.name, row.number),

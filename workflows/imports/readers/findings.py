@@ -87,7 +87,7 @@ class ReaderFinding:
     column: str | None = None  # the column's letters, such as AB
     kind: str | None = None
     text: str = ""
-    difference: int | None = None  # the stated total minus the computed one, in satang
+    difference: int | None = None  # the stated total minus the computed one, in satang (hundredths of a baht)
     computed: int | None = None
     stated: str = ""  # the total as written, if it is not an amount of money
     # The sum of the rows that `stated` should equal.

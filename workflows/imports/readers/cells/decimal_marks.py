@@ -1,4 +1,7 @@
-"""Decides from a sheet's own numbers whether 2,525 has a decimal comma or a thousands separator."""
+"""Decides from an imported sheet's numbers whether 2,525 has a decimal comma or a thousands separator.
+
+The `Interpreter` records the decision, lets the user override it, and asks the user if it is uncertain.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +50,7 @@ _REFERENCES: Final = re.compile(r"[1-9]\d?(?:[.,][1-9]\d?)*")
 _FIGURE_HEADING: Final = re.compile(
     r"2[05]\d\d|๒๕\d\d|บาท|งบ|ร้อยละ|%|ค่า|อัตรา|จำนวน|รวม|value|rate|budget", re.IGNORECASE
 )
+# Headings of millions or percentages, whose values are more likely 2.525 than 2525.
 _SMALL_FIGURES: Final = re.compile(r"(?:งบ|วงเงิน).{0,60}ล้าน|ร้อยละ|%", re.DOTALL)
 _SWAPPED: Final = str.maketrans(",.", ".,")
 _MIN_EVIDENCE: Final = 2  # A single cell can be a typing error.
@@ -58,6 +62,7 @@ class _Column:
     """The numbers in one column."""
 
     headings: list[str] = field(default_factory=list)
+    # The row, notation and match of each number that is stored as text.
     written: list[tuple[int, _Notation, re.Match[str]]] = field(default_factory=list)
     forms: Counter[_Notation] = field(default_factory=Counter)
     has_figures: bool = False
@@ -76,9 +81,9 @@ class _Column:
         elif not isinstance(value, str):
             self.forms[_Notation.SUGGESTS_POINT] += 1
         elif match := _FORMS.fullmatch(number["digits"]):
-            form = _Notation[str(match.lastgroup)]
-            self.forms[form] += 1
-            self.written.append((row, form, number))
+            notation = _Notation[str(match.lastgroup)]
+            self.forms[notation] += 1
+            self.written.append((row, notation, number))
             self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
 
 
@@ -92,8 +97,8 @@ def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -
         (row, position): _swap_separators(number)
         for position, mark in _decide_marks(sheet, columns, interpreter).items()
         if mark == COMMA
-        for row, form, number in columns[position].written
-        if form is not _Notation.POINT
+        for row, notation, number in columns[position].written
+        if notation is not _Notation.POINT
     }
 
 
@@ -125,10 +130,12 @@ def _decide_marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Int
         return marks
     if not columns:
         return {}
-    forms = _total(columns.values())
-    verdict = _verdict(forms)
+    notation_counts = _total(columns.values())
+    verdict = _verdict(notation_counts)
     # Programs separate by semicolons where the comma is the decimal mark.
-    has_no_evidence = forms[_Notation.UNCLEAR_COMMA] and not (_commas(forms) or forms[_Notation.POINT])
+    has_no_evidence = notation_counts[_Notation.UNCLEAR_COMMA] and not (
+        _commas(notation_counts) or notation_counts[_Notation.POINT]
+    )
     if (
         has_no_evidence
         and sheet.delimiter == ";"
@@ -142,36 +149,38 @@ def _total(columns: Iterable[_Column]) -> Counter[_Notation]:
     return sum((column.forms for column in columns), Counter())
 
 
-def _commas(forms: Counter[_Notation]) -> int:
-    return forms[_Notation.PROVES_COMMA] + forms[_Notation.SUGGESTS_COMMA]
+def _commas(notation_counts: Counter[_Notation]) -> int:
+    return notation_counts[_Notation.PROVES_COMMA] + notation_counts[_Notation.SUGGESTS_COMMA]
 
 
-def _unclear(forms: Counter[_Notation]) -> int:
-    return forms[_Notation.UNCLEAR_COMMA] + forms[_Notation.UNCLEAR_POINT]
+def _unclear(notation_counts: Counter[_Notation]) -> int:
+    return notation_counts[_Notation.UNCLEAR_COMMA] + notation_counts[_Notation.UNCLEAR_POINT]
 
 
-def _own_mark(forms: Counter[_Notation]) -> str | None:
+def _own_mark(notation_counts: Counter[_Notation]) -> str | None:
     """Return the mark that a column shows without help from other columns."""
-    mark, is_sure = _verdict(forms)
+    mark, is_sure = _verdict(notation_counts)
     evidence = (
-        forms[_Notation.POINT] if mark == POINT else forms[_Notation.PROVES_COMMA] or _commas(forms) >= _MIN_EVIDENCE
+        notation_counts[_Notation.POINT]
+        if mark == POINT
+        else notation_counts[_Notation.PROVES_COMMA] or _commas(notation_counts) >= _MIN_EVIDENCE
     )
     return mark if is_sure and evidence else None
 
 
-def _verdict(forms: Counter[_Notation]) -> tuple[str, bool]:
+def _verdict(notation_counts: Counter[_Notation]) -> tuple[str, bool]:
     """Return the more likely mark, and whether it is certain enough not to ask."""
-    commas = _commas(forms)
-    points = forms[_Notation.POINT] + forms[_Notation.SUGGESTS_POINT]
-    if forms[_Notation.PROVES_COMMA] and not forms[_Notation.POINT]:
+    commas = _commas(notation_counts)
+    points = notation_counts[_Notation.POINT] + notation_counts[_Notation.SUGGESTS_POINT]
+    if notation_counts[_Notation.PROVES_COMMA] and not notation_counts[_Notation.POINT]:
         return COMMA, points <= _MIN_EVIDENCE * commas
     if points >= _MIN_EVIDENCE * commas:  # The few cells with a comma are reported as unreadable.
         return POINT, True
-    if commas <= points or commas * _UNCLEAR_PER_CLEAR < forms[_Notation.UNCLEAR_COMMA]:
-        return POINT, not _unclear(forms)
+    if commas <= points or commas * _UNCLEAR_PER_CLEAR < notation_counts[_Notation.UNCLEAR_COMMA]:
+        return POINT, not _unclear(notation_counts)
     if points:
-        return COMMA, not (_unclear(forms) or forms[_Notation.SUGGESTS_POINT])
-    return COMMA, commas >= _MIN_EVIDENCE or not _unclear(forms)
+        return COMMA, not (_unclear(notation_counts) or notation_counts[_Notation.SUGGESTS_POINT])
+    return COMMA, commas >= _MIN_EVIDENCE or not _unclear(notation_counts)
 
 
 def _resolve_mark(
@@ -184,9 +193,9 @@ def _resolve_mark(
         evidence if is_sure else (_Notation.UNCLEAR_COMMA, _Notation.UNCLEAR_POINT, _Notation.SUGGESTS_POINT)
     )
     _, row, position, text = min(
-        (form not in example_forms, row, position, number.string)
+        (notation not in example_forms, row, position, number.string)
         for position, column in columns.items()
-        for row, form, number in column.written
+        for row, notation, number in column.written
     )
     proposal = InterpretationChoice(
         aspect=Aspect.DECIMAL_MARK,

@@ -21,7 +21,7 @@ _DITTO_PHRASE: Final = re.compile(
 def is_ditto(value: Value, *, words: bool = True) -> bool:
     """Return whether a cell is a ditto mark.
 
-    Pass `words=False` for free text, in which "as above" is part of the content.
+    Pass `include_phrases=False` for free text, in which "as above" is part of the content.
     """
     return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _DITTO_PHRASE.fullmatch(value)))
 

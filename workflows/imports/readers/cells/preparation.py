@@ -1,7 +1,8 @@
-"""The first step of reading any list, which applies everything that can be decided from the cells alone.
+"""Cleans up the cells of an imported file, as the first step of reading any table from it.
 
-It recognises footnote marks that are typed as characters, as in 7.5¹, 7.5 1/ and 7.5*. It skips struck-out rows and
-cells unless the user chooses otherwise, and always reports them.
+This step removes footnote marks that are typed as characters, as in 7.5¹, 7.5 1/ and 7.5*, and normalises decimal
+commas. It skips struck-out and invisible cells unless the user chooses otherwise, and reports them as findings. The
+`Interpreter` holds the user's choices. `Sheet.marks` lists the cells with such formatting.
 """
 
 from __future__ import annotations
@@ -55,7 +56,8 @@ def prepare(
 ) -> tuple[OpenedFile, list[ReaderFinding]]:
     """Return the sheets as readers should see them, and findings about what was skipped.
 
-    With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of 7.5*.
+    With `keep_provisional_marks`, figures keep the footnote marks that can mean "provisional", such as the asterisk of
+    7.5*.
     """
     findings: list[ReaderFinding] = []
     sheets = []
@@ -88,6 +90,7 @@ def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[Read
 
 
 def _scaled(sheet: Sheet) -> dict[Cell, Value]:
+    # A scale is a number format that shows a value in thousands or millions.
     scales = {(scale.row, scale.column): scale for scale in sheet.scales}
     values = values_at(sheet, scales)
     return {cell: with_scale(value, scales[cell]) for cell, value in values.items() if isinstance(value, int | float)}

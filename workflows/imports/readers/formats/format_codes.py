@@ -19,6 +19,7 @@ _BUILT_IN: Final = {
     **dict.fromkeys((9, 10, 67, 68), DisplayKind.PERCENT),
 }
 _MAX_LENGTH: Final = 255  # Excel's limit
+# The index of the fourth section of a code, which formats text.
 _TEXT_SECTION: Final = 3
 MAX_FACTOR: Final = 10**12
 _MULTIPLIERS: Final = {
@@ -105,6 +106,7 @@ def number_format(number: int, code: str | None) -> NumberFormat:
         else:
             parts[-1].append(token)
     numeric = [part for part in parts[:_TEXT_SECTION] if "@" not in part]
+    # The implied condition of each section, for a code with zero to three numeric sections.
     by_sign: list[list[Condition | None]] = [[], [None], [(">=", 0), None], [(">", 0), ("<", 0), None]]
     sections = tuple(map(_parse_section, numeric, by_sign[len(numeric)]))
     return NumberFormat(sections, hides_text=len(parts) > _TEXT_SECTION and parts[_TEXT_SECTION] in ([], ['""']))

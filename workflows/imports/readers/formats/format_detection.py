@@ -51,6 +51,7 @@ _MIN_GARBLED_SHARE: Final = 0.3  # In correct Thai, only about 1% of the text ma
 
 _ARCHIVE: Final = b"PK\x03\x04"
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+# Early Excel files, which have no OLE container.
 _OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
 _OTHER_SIGNATURES: Final = (
     (b"%PDF", "pdf"),

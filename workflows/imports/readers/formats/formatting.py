@@ -1,4 +1,8 @@
-"""Turns formatted text and numbers into the values that a person sees. Every file format uses it."""
+"""Turns the formatted text and numbers of imported cells into the values that a person sees.
+
+The readers of all file formats use it. A `MarkedCell` records that a cell is invisible, is struck out or had a footnote
+mark. A `ScaledCell` records that a number format shows it in thousands or millions.
+"""
 
 from __future__ import annotations
 
@@ -124,7 +128,7 @@ class Formatting:
             self._bold[row] = max(len(value), self._bold.get(row, 0))
 
     def bold_rows(self, rows: Iterable[SheetRow]) -> frozenset[int]:
-        """Return `Sheet.bold_rows`."""
+        """Return the numbers of the rows whose longest text is bold."""
         return frozenset(
             row.number
             for row in rows

@@ -196,6 +196,7 @@ class _Table:
 
     spanned_rows: dict[int, int] = field(default_factory=dict)  # by column, the rows that a cell above still covers
     cells: dict[int, list[FontRun]] = field(default_factory=dict)  # the cells of the current row
+    # The merged cells that begin in the current row.
     row_spans: list[CellRange] = field(default_factory=list)
     spans: list[CellRange] = field(default_factory=list)  # the merged cells of the current row group
     cell_runs: list[FontRun] | None = None  # the text of the current cell
@@ -203,7 +204,9 @@ class _Table:
     columns: int = 0  # the number of columns that <col> elements have declared
     colspan: int = 1
     rowspan: int = 1
+    # Whether the current cell's span is a real merge.
     is_merged: bool = True
+    # Whether the current row is hidden.
     is_hidden: bool = False
     holds_tables: bool = False
 

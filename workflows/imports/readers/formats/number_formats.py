@@ -25,7 +25,7 @@ _SECONDS_PER_DAY: Final = 86_400
 
 
 def to_displayed_value(number: float, display: DisplayKind, *, since_1904: bool = False) -> Value:
-    """Return a number as its cell shows it."""
+    """Return a number as its cell shows it. `since_1904` selects Excel's 1904 date system."""
     if display is DisplayKind.PERCENT:
         return _int_if_whole(round(float(number) * 100, 10))
     if display is DisplayKind.NUMBER:

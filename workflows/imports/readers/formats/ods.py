@@ -46,6 +46,8 @@ _BREAKS: Final = {"line-break": "\n", "tab": "\t"}
 
 @dataclass(slots=True)
 class _NumberStyle:
+    """An OpenDocument number style, which corresponds to one section of an Excel number format."""
+
     kind: str
     text: str = ""
     shows_value: bool = False
@@ -117,6 +119,7 @@ class Styles:
     def hides(self, name: str) -> bool:
         """Return whether the style of a sheet, row or column hides it or gives it no size."""
         size = self._property("row-height", name) or self._property("column-width", name)
+        # Of a zero size such as "0.00cm", only the unit remains after stripping.
         return self._property("display", name) == "false" or size.lstrip("0.").isalpha()
 
     def is_bold(self, name: str) -> bool:
@@ -235,6 +238,7 @@ class _Parser:
         self._merged: list[CellRange] = []
         self._hidden_columns: set[int] = set()
         self._hidden_rows: set[int] = set()
+        # The row and column of each formula that was saved without its result.
         self._uncomputed: list[tuple[int, int]] = []
         self._number = 1
         self._column = 0
@@ -247,7 +251,7 @@ class _Parser:
         self._spans: list[str] = []
         self._runs: list[FontRun] = []
         self._paragraphs = 0
-        self._notes = self._depth = 0  # the nesting depths of floating elements and of paragraphs
+        self._notes = self._depth = 0
         self._is_visible = True
 
     def start(self, name: str, attributes: Attributes) -> None:
@@ -386,7 +390,7 @@ class _Parser:
     def _value(self, row: int, column: int, attributes: Attributes, runs: list[FontRun]) -> Value:
         style = self._style_of(attributes, column)
         kind = attributes.get("value-type")
-        code = self._styles.number_format(style)
+        number_format = self._styles.number_format(style)
         font = self._styles.font(style)
         if kind == "date" and (moment := parse_iso_moment(attributes.get("date-value", ""))):
             self._formatting.font(row, column, font)
@@ -395,11 +399,11 @@ class _Parser:
             kind in ("float", "currency", "percentage")
             and (number := _parse_float(attributes.get("value", ""))) is not None
         ):
-            code = PERCENT if kind == "percentage" and code is GENERAL else code
-            return self._formatting.number(row, column, number, code, font)
+            number_format = PERCENT if kind == "percentage" and number_format is GENERAL else number_format
+            return self._formatting.number(row, column, number, number_format, font)
         if self._styles.is_bold(style):
             self._formatting.bold(row, "".join(text for text, _font in runs))
-        if code.hides_text:
+        if number_format.hides_text:
             runs = [(text, replace(font, is_invisible=True)) for text, font in runs]
         return self._formatting.text(row, column, runs) or None
 

@@ -1,6 +1,10 @@
-"""Reads the body of a document in order: paragraphs with their styles and numbers, drawings and tables.
+"""Reads the body of a Word document in order: paragraphs with their styles, drawings and tables.
 
-It recognises what the plan book printed for its live blocks, which must not come back as ordinary tables and images.
+Each paragraph or table becomes a passage, whose `form` holds its layout as a rich-text block. Notes report content that
+was changed or lost. Names such as `pPr` are WordprocessingML elements, and `NONE` stands for a missing element.
+
+The document may be a plan book, which is a plan that Saanphaen exported to Word. Its live blocks (charts and tables
+generated from data) are bookmarked, and must not come back as ordinary tables and images.
 """
 
 from __future__ import annotations
@@ -125,9 +129,9 @@ class DocumentBodyReader:
                 self._is_landscape = is_landscape
                 yield _empty_passage([Block(kind=BlockKind.SECTION_BREAK, landscape=is_landscape)])
 
-    def _read_blocks(self, element: XmlElement, runs: RunReader) -> Iterator[RawPassage]:
+    def _read_blocks(self, element: XmlElement, run_reader: RunReader) -> Iterator[RawPassage]:
         """Yield the passages in the body, a table cell or a text box."""
-        gathered = ParagraphContent()
+        paragraph_content = ParagraphContent()
         nesting = Nesting(by_indent=not self.is_book)
         blocks = list(element.within(_BLOCKS))
         for block, following in zip(blocks, [*blocks[1:], NONE], strict=False):
@@ -135,25 +139,27 @@ class DocumentBodyReader:
                 properties = block["pPr"]
                 style = properties["pStyle"].attribute() or self._styles.default_id
                 formatting = {} if self.is_book else self._styles.default_run | self._styles[style].run
-                runs.gather(block, formatting, gathered)  # the styles of the plan book are layout, not content
+                run_reader.gather(
+                    block, formatting, paragraph_content
+                )  # the styles of the plan book are layout, not content
                 is_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)  # The paragraph mark was deleted.
                 if is_deleted:
-                    gathered.notes.append((NoteCode.TRACKED, ""))
+                    paragraph_content.notes.append((NoteCode.TRACKED, ""))
                 is_joined = is_deleted or properties["framePr"].attribute("dropCap") in {"drop", "margin"}
                 if not is_joined or following.name != "p":
-                    is_removed = is_deleted and not gathered.fragments
+                    is_removed = is_deleted and not paragraph_content.fragments
                     yield from self._read_paragraph(
-                        NONE if is_removed else properties, "" if is_removed else style, gathered, nesting
+                        NONE if is_removed else properties, "" if is_removed else style, paragraph_content, nesting
                     )
-                    gathered = ParagraphContent()
+                    paragraph_content = ParagraphContent()
                 yield from self._section_after(properties["sectPr"])
             elif block.name == "tbl":
-                yield from self._read_table(block, runs)
+                yield from self._read_table(block, run_reader)
             elif block.name == "live":
                 yield from self._read_live_block(block)
             elif block.name == "sdt" and not block["sdtPr"]["showingPlcHdr"].is_on:
                 is_contents = "contents" in block["sdtPr"]["docPartObj"]["docPartGallery"].attribute().lower()
-                for passage in self._read_blocks(block["sdtContent"], runs):
+                for passage in self._read_blocks(block["sdtContent"], run_reader):
                     yield replace(passage, is_contents=True) if is_contents else passage
             elif block.name != "sdt":
                 yield _empty_passage(
@@ -168,7 +174,7 @@ class DocumentBodyReader:
             yield from self._section_after(section)
 
     def _read_paragraph(
-        self, properties: XmlElement, style_id: str, gathered: ParagraphContent, nesting: Nesting
+        self, properties: XmlElement, style_id: str, paragraph_content: ParagraphContent, nesting: Nesting
     ) -> Iterator[RawPassage]:
         style = self._styles[style_id]
         effective = style.paragraph | settings(properties)
@@ -188,35 +194,40 @@ class DocumentBodyReader:
             (properties["jc"] if self.is_book else effective.get("jc", NONE)).attribute(), Align.LEFT
         )
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
-        pieces = merge_pieces(gathered.fragments)
+        pieces = merge_pieces(paragraph_content.fragments)
         label = item.label if item else ""
-        typed = "".join(piece.text for piece in gathered.fragments)
+        typed = "".join(piece.text for piece in paragraph_content.fragments)
         if item and item.has_lost_format and item.list_id not in self._reported_lists:
             self._reported_lists.add(item.list_id)
-            gathered.notes.append((NoteCode.NUMBER_FORMAT, f"{label} {typed}"))
+            paragraph_content.notes.append((NoteCode.NUMBER_FORMAT, f"{label} {typed}"))
         indent = sum(properties["ind"].number(side) or 0 for side in ("left", "firstLine"))
         drawings = [
-            (self._drawings.read(drawing, self._width), first and not level) for drawing, first in gathered.drawings
+            (self._drawings.read(drawing, self._width), first and not level)
+            for drawing, first in paragraph_content.drawings
         ]
         yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_first in drawings if is_first)
         yield RawPassage(
-            passage=Passage(shape=shape, pieces=pieces, level=level, label=label, mark=gathered.mark, form=form),
-            size=max(gathered.sizes, key=gathered.sizes.__getitem__, default=0),
+            passage=Passage(
+                shape=shape, pieces=pieces, level=level, label=label, mark=paragraph_content.mark, form=form
+            ),
+            size=max(paragraph_content.sizes, key=paragraph_content.sizes.__getitem__, default=0),
             is_centred=align is Align.CENTER,
-            is_contents=style.is_contents or gathered.is_contents,
+            is_contents=style.is_contents or paragraph_content.is_contents,
             is_listed=style.name == "list",
             ends_in_tab=_AFTER_TAB.search(typed[-_TAIL_LENGTH:]) is not None,
             inner_tabs=_TYPED_LABEL.sub("", typed.strip()).count("\t"),
             is_pushed_right=indent > self._width / 3 or _LONG_INDENT.match(typed.lstrip("\n")) is not None,
-            has_page_break=gathered.has_page_break or properties["pageBreakBefore"].is_on or bool(properties["sectPr"]),
-            notes=gathered.notes,
+            has_page_break=paragraph_content.has_page_break
+            or properties["pageBreakBefore"].is_on
+            or bool(properties["sectPr"]),
+            notes=paragraph_content.notes,
         )
         yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_first in drawings if not is_first)
         for box in (box for drawing, _is_first in drawings for box in drawing.boxes):
             yield _empty_passage(notes=[(NoteCode.TEXT_BOX, box.plain_text())] if box.plain_text().strip() else [])
             yield from self._read_blocks(box, self._new_runs())
 
-    def _read_table(self, table: XmlElement, runs: RunReader) -> Iterator[RawPassage]:
+    def _read_table(self, table: XmlElement, run_reader: RunReader) -> Iterator[RawPassage]:
         all_rows = list(table.within(("tr",)))
         rows = [(row, list(cells_of(row))) for row in all_rows if not row["trPr"]["del"]]
         notes = [
@@ -226,27 +237,27 @@ class DocumentBodyReader:
         ]
         if len(rows) == 1 and len(rows[0][1]) == 1 and not self.is_book:  # a frame around some text
             yield _empty_passage(notes=notes)
-            yield from self._read_blocks(rows[0][1][0], runs)
+            yield from self._read_blocks(rows[0][1][0], run_reader)
             return
         widths = [
             grid_column.number("w") or 0 for grid_column in table["tblGrid"].parts if grid_column.name == "gridCol"
         ]
         grid = TableGridBuilder(widths)
-        outer = self._width
+        outer_width = self._width
         for row, cells in rows:
             column = before = row["trPr"]["gridBefore"].number() or 0
             word_cells = []
             for cell in cells:
                 span = cell["tcPr"]["gridSpan"].number() or 1
-                self._width = sum(widths[column : column + span]) or outer
+                self._width = sum(widths[column : column + span]) or outer_width
                 column = column + span
-                contents = list(self._read_blocks(NONE if cell["tcPr"]["cellDel"] else cell, runs))
+                contents = list(self._read_blocks(NONE if cell["tcPr"]["cellDel"] else cell, run_reader))
                 word_cells.append(_build_cell(cell["tcPr"], contents, notes))
             grid.add(word_cells, before=before, is_header=row["trPr"]["tblHeader"].is_on)
             self._cells += grid.width
             if self._cells > MAX_DOCUMENT_CELLS:
                 raise too_long()
-        self._width = outer
+        self._width = outer_width
         passage = grid.passage(is_exact=self.is_book)
         if is_too_large(passage.form):
             notes.append((NoteCode.TABLE_AS_TEXT, ""))
@@ -300,6 +311,7 @@ def collapse_live_ranges(body: XmlElement, styles: Styles) -> None:
     done = 0
     for name, (first, last) in _live_ranges(body).items():
         live = XmlElement("live", {"val": mark_in(name)})
+        # Only the first element of each role belongs to the live block. Elements without a role never do.
         roles = {""}
         parts += [*body.parts[done:first], live]
         for part in body.parts[max(first, done) : last + 1]:

@@ -1,6 +1,7 @@
 """The hidden bookmarks that identify the parts of a plan book after it was edited in Word.
 
-Each bookmark's name contains a mark, which is a letter for the kind of part, followed by any digests.
+The plan book is a plan that Saanphaen exported as a document. Its live blocks are charts and tables generated from
+data. Each bookmark's name contains a mark, which is a letter for the kind of part, followed by any digests.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Reads what a drawing holds: images, the data of charts, and the text of diagrams.
+"""Reads what a drawing in a Word document holds: images, the data of charts, and the text of diagrams.
 
 An image is cropped, mirrored and rotated as Word shows it, so that the hidden part is never published.
 """
@@ -24,6 +24,7 @@ from workflows.imports.readers.formats.zip_archives import ZipPackage
 if TYPE_CHECKING:
     from PIL.Image import Image as PillowImage
 
+# A twip is a twentieth of a point. EMU is the unit of length in DrawingML.
 _TWIPS: Final = {"pt": 20, "in": 1440, "cm": 567, "mm": 56.7, "px": 15}
 _EMU_PER_TWIP: Final = 635
 _CSS_WIDTH: Final = re.compile(rf"(?:^|;) *width: *(\d{{1,5}}(?:\.\d+)?)({'|'.join(_TWIPS)})")
@@ -37,6 +38,7 @@ _REFUSALS: Final[dict[object, NoteCode]] = {
 _CONTENT: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
 _SIDES: Final = ("left", "top", "right", "bottom")
 _NUMBER: Final = re.compile(r"(-?(?:\d{1,10}(?:\.\d*)?|\.\d+))([f%]?)")
+# Word measures angles in 60,000ths of a degree.
 _QUARTER_TURN: Final = 5_400_000
 
 
@@ -50,7 +52,7 @@ class View(NamedTuple):
 
     @classmethod
     def of(cls, picture: XmlElement) -> View:
-        """Return the view of a DrawingML picture or of VML image data."""
+        """Return the transform of a DrawingML picture or of VML image data."""
         area, frame = (next(picture.within((name,)), NONE) for name in ("srcRect", "xfrm"))
         crop = (
             _share(area.attribute(side[0]), 100_000) or _share(picture.attribute(f"crop{side}"), 1) for side in _SIDES
@@ -147,11 +149,11 @@ class Drawings:
             self._encoded[key] = self._encode(*key)
         return self._encoded[key]
 
-    def _encode(self, name: str, view: View) -> tuple[str, EncodedImage] | NoteCode:
+    def _encode(self, name: str, transform: View) -> tuple[str, EncodedImage] | NoteCode:
         if len(self._encoded) >= MAX_DOCUMENT_IMAGES or self._package.size_of(name) > MAX_BYTES:
             return NoteCode.LARGE_IMAGE
         try:
-            image = reencode(self._package.read(name), edit=None if view == View() else view.apply)
+            image = reencode(self._package.read(name), edit=None if transform == View() else transform.apply)
         except ImageRefused as error:
             return _REFUSALS.get(error.facts["reason"], NoteCode.PICTURE)
         except FileUnreadable as error:

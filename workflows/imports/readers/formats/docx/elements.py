@@ -39,7 +39,7 @@ _SHARED: Final = frozenset({"rFonts", "ind", "cs"})
 
 
 class XmlElement:
-    """An XML element, named without its namespace. `parts` holds its children."""
+    """An XML element, named without its namespace. `parts` holds its child elements."""
 
     __slots__ = ("_attributes", "name", "parts", "text")
 

@@ -1,4 +1,7 @@
-"""Puts the cells of a table into their columns, each merged cell once."""
+"""Converts the cells of an imported Word table into a rich-text table, combining merged cells.
+
+The result is a `Passage`, which holds the table both as plain text and, in `form`, as a block for a plan's chapter.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +47,7 @@ class _Area:
 
     row: int
     column: int
+    # The first column after the area.
     end: int
     text: str
     blocks: list[Block]
@@ -64,7 +68,7 @@ class TableGridBuilder:
         self._merged = 1  # rows from the top that merged cells hold together
 
     def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
-        """Add a row whose first `before` columns are empty."""
+        """Add a row that begins with `leading_columns` empty columns."""
         if before + sum(cell.span for cell in cells) > MAX_COLUMNS:
             raise too_long()
         row = [""] * before
@@ -115,9 +119,9 @@ class TableGridBuilder:
 
     def _table(self, header_rows: int, *, is_exact: bool) -> Table:
         """Build the table. Unless `is_exact`, drop very narrow columns and those in which no cell begins."""
-        slivers = {index for index, width in enumerate(self._widths) if 0 < width < NARROWEST_COLUMN}
+        narrow_columns = {index for index, width in enumerate(self._widths) if 0 < width < NARROWEST_COLUMN}
         starts = {
-            next((index for index in range(area.column, area.end) if index not in slivers), area.column)
+            next((index for index in range(area.column, area.end) if index not in narrow_columns), area.column)
             for area in self._areas
         }
         new_index = [0, *accumulate(int(is_exact or index in starts) for index in range(self.width))]

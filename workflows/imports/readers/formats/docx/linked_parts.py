@@ -1,4 +1,4 @@
-"""Reads what the text of a document refers to: link targets, notes, comments and page headers."""
+"""Reads what the text of a Word document refers to: link targets, footnotes, comments and page headers."""
 
 from __future__ import annotations
 
@@ -29,15 +29,15 @@ def links_of(package: ZipPackage, part: str) -> dict[str, str]:
 
 
 def asides_of(package: ZipPackage, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
-    """Yield notes and comments as plain text, by the name and ID of the element that refers to them."""
+    """Yield footnotes, endnotes and comments as plain text, by the name and ID of their reference."""
     parts = dict(related_parts(package, main, optional=True).values())
     for name in ("footnote", "endnote", "comment"):
         part = parts.get(f"{name}s")
         links = links_of(package, part) if part else {}
-        for aside in tree_of(package, part).parts:
+        for annotation in tree_of(package, part).parts:
             runs = RunReader(styles, {}, links)
             gathered = ParagraphContent()
-            for paragraph in aside.within(("p",)):
+            for paragraph in annotation.within(("p",)):
                 runs.gather(paragraph, {}, gathered)
                 gathered.fragments.append(TextFragment(" "))
             text = flat_text(merge_pieces(gathered.fragments))
@@ -46,7 +46,7 @@ def asides_of(package: ZipPackage, main: str, styles: Styles) -> Iterator[tuple[
             notes = list(gathered.notes)
             if gathered.drawings:
                 notes.append((NoteCode.PICTURE, ""))
-            yield (f"{name}Reference", aside.attribute("id")), (text, notes)
+            yield (f"{name}Reference", annotation.attribute("id")), (text, notes)
 
 
 def page_headers(package: ZipPackage, main: str) -> str:

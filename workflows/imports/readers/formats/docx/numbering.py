@@ -1,4 +1,7 @@
-"""Calculates the automatic numbers of paragraphs as Word does, because the document's text omits them."""
+"""Calculates the automatic numbers of paragraphs as Word does, because the document's text omits them.
+
+In a numbering pattern, `%1` to `%9` stand for the counters of the list levels.
+"""
 
 from __future__ import annotations
 
@@ -25,8 +28,9 @@ _FORMATS: Final = {
 }
 _PRESERVED_FORMATS: Final = {*_FORMATS, "", "none", "decimal", "decimalZero"} - {"thaiCounting"}
 _PRESERVED_BULLETS: Final = frozenset("•-–*✓✗☐☑☒")
-"""Other bullets are ornaments that the book's font may lack."""
+"""Other bullets are ornaments that the font of a printed plan may lack."""
 _MAX_NUMBER: Final = 99_999
+# The further indent, in twentieths of a point, beyond which an item counts as nested.
 _INDENT_STEP: Final = 150
 
 
@@ -34,6 +38,7 @@ class WordListItem(NamedTuple):
     """A list item. A bullet has no label."""
 
     label: str
+    # The item's level and numbering, as a rich-text block without text.
     form: Block
     list_id: str
     indent: XmlElement
@@ -55,15 +60,15 @@ class Nesting:
         indents = (element.number("left") or element.number("start") for element in (indent, item.indent))
         left = next((twips for twips in indents if twips), 0)
         self._open = [parent for parent in self._open if parent[1] + _INDENT_STEP < left]
-        form = item.form
+        block = item.form
         level = item.form.level
         if self._by_indent and any(parent[0] != item.list_id for parent in self._open):
             level = max(level, min(self._open[-1][2] + 1, LEVELS - 1))
         self._open = [*self._open[-LEVELS:], (item.list_id, left, level)]
         pattern = re.sub(
-            "%([1-9])", lambda match: f"%{min(int(match[1]) + level - form.level, level + 1)}", form.pattern
+            "%([1-9])", lambda match: f"%{min(int(match[1]) + level - block.level, level + 1)}", block.pattern
         )
-        return replace(form, level=level, pattern="" if pattern == BULLETS[level % 2] else pattern)
+        return replace(block, level=level, pattern="" if pattern == BULLETS[level % 2] else pattern)
 
 
 class Numbering:
@@ -105,10 +110,10 @@ class Numbering:
         indent = level["pPr"]["ind"]
         if level["numFmt"].attribute() == "bullet":
             bullet = in_font(level["lvlText"].attribute()[:1], level["rPr"]["rFonts"])
-            bullet_form = Block(
+            bullet_block = Block(
                 kind=BlockKind.BULLET, level=depth, pattern=bullet if bullet in _PRESERVED_BULLETS else ""
             )
-            return WordListItem(label="", form=bullet_form, list_id=list_id, indent=indent)
+            return WordListItem(label="", form=bullet_block, list_id=list_id, indent=indent)
 
         def format_at(at: int) -> str:
             name = next((element.attribute() for element in levels.get(at, NONE).within(("numFmt",))), "")
@@ -121,7 +126,7 @@ class Numbering:
                 pattern,
             )
         )
-        form = Block(
+        block = Block(
             kind=BlockKind.NUMBERED,
             level=depth,
             pattern=pattern,
@@ -133,7 +138,7 @@ class Numbering:
             return None
         return WordListItem(
             label=label,
-            form=form if fits else Block(),
+            form=block if fits else Block(),
             list_id=list_id,
             indent=indent,
             has_lost_format=format_at(depth) not in _PRESERVED_FORMATS,

@@ -1,4 +1,8 @@
-"""The result of reading a document, which is its passages in order and notes on problems and omissions."""
+"""The result of reading a Word document: its passages in order, and notes on problems and omissions.
+
+A passage is a paragraph or a table. It converts to the rich-text `Block`s of a plan's chapter. The plan book is a plan
+that Saanphaen itself exported to Word, which can be imported again.
+"""
 
 from __future__ import annotations
 
@@ -161,7 +165,7 @@ class PassageNote:
     text: str = ""
     table: int | None = None  # `table` and `row` locate a wrong total, and both count from 1
     row: int | None = None
-    # the stated total minus the sum, in satang; `text` has it in the table's unit
+    # the stated total minus the sum, in satang (hundredths of a baht); `text` has it in the table's unit
     difference: int | None = None
     # the column with personal data, from 1; `heading` and `count` (of cells) describe it
     column: int | None = None
@@ -191,6 +195,7 @@ class RawPassage:
     passage: Passage
     size: int = 0  # the font size of most of its text, in half points
     is_centred: bool = False
+    # Whether it is part of a table of contents.
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
     ends_in_tab: bool = False  # a tab or several spaces precede the last word, as before a page number

@@ -1,6 +1,7 @@
-"""Reads the text of a paragraph, with tracked changes accepted and fields replaced by their results.
+"""Reads the text of a Word paragraph, with tracked changes accepted and fields replaced by their results.
 
-A run is Word's term for a stretch of text with uniform formatting.
+A run is Word's term for a stretch of text with uniform formatting. A field is an instruction, such as HYPERLINK or TOC,
+followed by its stored result. A note reports content that the import changed or lost.
 """
 
 from __future__ import annotations
@@ -45,7 +46,9 @@ class ParagraphContent:
     notes: list[tuple[NoteCode, str]] = field(default_factory=list)
     drawings: list[tuple[XmlElement, bool]] = field(default_factory=list)  # each with whether it precedes all text
     has_page_break: bool = False
+    # Whether the paragraph is part of a table of contents.
     is_contents: bool = False
+    # The bookmark code that identifies the paragraph, if Saanphaen exported the document.
     mark: str = ""
 
 
@@ -53,7 +56,7 @@ class RunReader:
     """Reads the paragraphs of one text flow in order, because a field can span many paragraphs."""
 
     def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
-        """Create a reader. `asides` holds footnotes and comments by the name and id of their references."""
+        """Create a reader. Footnotes and comments are keyed by the name and id of their references."""
         self._styles = styles
         self._asides = asides
         self._links = links
@@ -209,7 +212,7 @@ def merge_pieces(pieces: Sequence[TextFragment]) -> list[TextFragment]:
     regrouped: list[TextFragment] = []
     for piece in pieces:
         marks = _THAI_TRAILING_MARKS.match(piece.text) if regrouped and regrouped[-1].text else None
-        # A space shows no bold or italics.
+        # A space shows no bold or italics, so compare only the other formatting (`[3:]`).
         is_gap = marks and piece.text.isspace() and regrouped[-1][3:] == piece[3:]
         mark_count = marks.end() if marks else 0
         cut = len(piece.text) if is_gap else mark_count

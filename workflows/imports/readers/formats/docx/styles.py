@@ -10,6 +10,7 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
 
+# Word has nine levels of headings and of lists.
 LEVELS: Final = 9
 _MAX_INHERITANCE_DEPTH: Final = 20
 _LATIN_FONTS: Final = ("ascii", "hAnsi", "asciiTheme")
@@ -27,6 +28,7 @@ class ResolvedWordStyle:
     paragraph: Settings
     run: Settings
     level: int = 0  # the heading level that the style's name implies
+    # Whether the style belongs to a table of contents.
     is_contents: bool = False
     name: str = ""
 

@@ -1,4 +1,4 @@
-"""Converts the characters of symbol fonts, form fields and equations to Unicode text."""
+"""Converts the symbol fonts, form fields and equations of a Word document to Unicode text."""
 
 from __future__ import annotations
 
@@ -110,6 +110,7 @@ def form_value(data: XmlElement) -> str:
 
 def equation(element: XmlElement) -> str:
     """Return an equation on one line, such as `(a+b)/2`."""
+    # In Office Math, `d` is a bracket, `rad` a root, `nary` a sum or integral, and `num`/`den` form a fraction.
     name = element.name
     properties = element[f"{element.name}Pr"]
     parts = [equation(child) for child in element.parts if child.name != "del" and not child.name.endswith("Pr")]

@@ -35,7 +35,7 @@ _AMOUNT: Final = re.compile(r"(?!\d{4}$)\d[\d,.-]*(?:บาท)?")  # but not a 
 
 @dataclass(frozen=True, slots=True)
 class TableCell:
-    """A cell that covers the columns from `first` up to, but not including, `end`."""
+    """A cell that covers the columns from `first_column` up to, but not including, `end_column`."""
 
     runs: Sequence[FontRun]
     first: int = 0
@@ -86,6 +86,7 @@ class BlockReader:
 
     def _table(self, table: XmlElement) -> Iterator[TableCell | WordTable]:
         rows = [row for row in table.within(("tr",)) if not row["trPr"]["del"]]
+        # A table with a single cell is only a frame around some text.
         if len(rows) == 1 and len(frame := list(rows[0].within(("tc",)))) == 1:
             yield from self.read(frame[0])
         elif filled := [cells for cells in map(self._row, rows) if any(cell.text for cell in cells)]:
@@ -124,14 +125,15 @@ def _continues_merged_cell(merge: XmlElement) -> bool:
 
 
 def _renumber_columns(rows: WordTable, widths: Sequence[int | None]) -> WordTable:
-    """Renumber the columns as a person counts them: without slivers, and without those in which no cell begins."""
+    """Renumber the columns as a reader sees them, without very narrow ones and those in which no cell begins."""
     cells = [cell for row in rows for cell in row]
-    slivers = {column for column, width in enumerate(widths) if width and width < NARROWEST_COLUMN}
+    narrow_columns = {column for column, width in enumerate(widths) if width and width < NARROWEST_COLUMN}
     starts = {
-        next((column for column in range(cell.first, cell.end) if column not in slivers), cell.first) for cell in cells
+        next((column for column in range(cell.first, cell.end) if column not in narrow_columns), cell.first)
+        for cell in cells
     }
-    number = [0, *accumulate(int(column in starts) for column in range(MAX_COLUMNS))]
-    return [[replace(cell, first=number[cell.first], end=number[cell.end]) for cell in row] for row in rows]
+    new_index = [0, *accumulate(int(column in starts) for column in range(MAX_COLUMNS))]
+    return [[replace(cell, first=new_index[cell.first], end=new_index[cell.end]) for cell in row] for row in rows]
 
 
 def read_docx_tables(package: ZipPackage, main: str) -> OpenedFile:
@@ -151,30 +153,35 @@ def read_docx_tables(package: ZipPackage, main: str) -> OpenedFile:
 def _group_into_sheets(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
     """Return the rows of each sheet, which are a table and its continuations with their titles and notes."""
     sheets: list[WordTable] = []
-    between: WordTable = []
+    pending_paragraphs: WordTable = []
     previous: WordTable = []  # the rows of the latest sheet, without its paragraphs
     for block in blocks:
         if isinstance(block, TableCell):
             if not _PAGE_NUMBER.fullmatch(block.text):
-                between.append([block])
+                pending_paragraphs.append([block])
             continue
         if sheets:
-            notes = list(takewhile(_is_footer, between))
+            notes = list(takewhile(_is_footer, pending_paragraphs))
             sheets[-1] += notes
-            between = between[len(notes) :]
-        titles = list(takewhile(lambda row: len(row[0].text) <= _MAX_TITLE_LENGTH, reversed(between[-_MAX_TITLES:])))
-        if not (sheets and len(titles) == len(between) and _continues(previous, block, has_titles=bool(titles))):
+            pending_paragraphs = pending_paragraphs[len(notes) :]
+        titles = list(
+            takewhile(lambda row: len(row[0].text) <= _MAX_TITLE_LENGTH, reversed(pending_paragraphs[-_MAX_TITLES:]))
+        )
+        if not (
+            sheets and len(titles) == len(pending_paragraphs) and _continues(previous, block, has_titles=bool(titles))
+        ):
             sheets.append([])
             previous = []
         sheets[-1] += [*reversed(titles), *block]
         previous += block
-        between = []
+        pending_paragraphs = []
     if sheets:
-        sheets[-1] += takewhile(_is_footer, between)
+        sheets[-1] += takewhile(_is_footer, pending_paragraphs)
     return sheets
 
 
 def _is_footer(row: Sequence[TableCell]) -> bool:
+    """Return whether a paragraph below a table is a note, a total or an amount spelled out in words."""
     text = row[0].text
     return is_note([text]) or TOTAL.match(text) is not None or text.endswith(("บาทถ้วน)", "สตางค์)"))
 
