@@ -14,6 +14,7 @@ _THAI_TO_ASCII_DIGITS: Final = str.maketrans({chr(0x0E50 + digit): str(digit) fo
 _THAI_DIGIT: Final = re.compile("[๐-๙]")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")
+# The vowel sara am (ำ) typed as two characters, possibly with a tone mark between them.
 _SPLIT_AM: Final = re.compile("\u0e4d([\u0e48-\u0e4b]?)\u0e32")
 _LOST_AM: Final = re.compile("(?<=[ก-ฮ])([\u0e48-\u0e4b]?) ([\u0e48-\u0e4b]?)\u0e32")  # No word begins with า.
 _TONE_AFTER_NIKHAHIT: Final = re.compile("\u0e4d([\u0e48-\u0e4b]+)")

@@ -1,4 +1,8 @@
-"""The immutable values that the public API returns. They outlive the transaction, and all times are aware UTC."""
+"""The immutable values that the public API returns. They outlive the transaction.
+
+All times are timezone-aware UTC. A `capacity` is the role in which an actor acted. Each instance's audit entries form a
+hash chain, and an anchor is a signed checkpoint of those chains.
+"""
 
 from __future__ import annotations
 

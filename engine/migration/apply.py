@@ -1,8 +1,9 @@
 """Applies a migration to a locked instance, and undoes it if the instance has not advanced since.
 
-An undo snapshot is stored with the instance's state. It contains the previous content of each changed state part, under
-`before:<name>`, and a journal of row changes. The snapshot is deleted when the instance ends or migrates again, or when
-the migration is undone.
+A migration moves an instance to another process version. An instance's state is stored in named parts, and an undo
+snapshot is stored next to them. It contains the previous content of each changed part, under `before:<name>`, and a
+journal of row changes. The snapshot is deleted when the instance ends or migrates again, or when the migration is
+undone. In the SQL statements, `run` is the instance's ID.
 """
 
 from __future__ import annotations
@@ -68,9 +69,9 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     renamed = {old: new for old, new in migrated.places.items() if old != new}
     instance.record(MIGRATED, None, _audit_details(instance, preview, previous_version, renamed, reason), by=tx.actor)
     instance.ends_because = reason
-    sync = EffectWriter(tx, instance, preview.effects)
-    sync.prepare(migrated.process.variables)
-    sync.write(submitted={}, handled=frozenset())
+    effect_writer = EffectWriter(tx, instance, preview.effects)
+    effect_writer.prepare(migrated.process.variables)
+    effect_writer.write(submitted={}, handled=frozenset())
     instance.ends_because = ""
     for wait_id, (_choice, since) in migrated.new_timers.items():
         tx.connection.execute(_UPDATE_TIMER_START, {"run": instance.id, "wait": wait_id, "since": since})
@@ -83,6 +84,8 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
         continue_later(instance, 0)
     hold_jobs(tx, instance.id, hold=instance.state is InstanceState.SUSPENDED)
     remaining_task_ids = {change.before["id"] for change in preview.tasks}
+    # The keys are stored. `opened` has the new waits, `dropped` the deleted subscriptions, `cancelled` the cancelled
+    # tasks, and `counted` the old due date setting and period start of each task whose due date was recalculated.
     undo_record = {
         "plan": plan.id,
         "source": plan.source,

@@ -1,4 +1,8 @@
-"""Batch migrations: one request queues many instances, and a worker migrates them one at a time."""
+"""Batch migrations: one request queues many instances, and a worker migrates them one at a time.
+
+A batch has one item for each instance. An item is `WAITING`, and then `MOVED` (migrated), `STAYS` (left on its version)
+or `BACK` (migration undone). A promise is the result that a preview showed for an instance.
+"""
 
 from __future__ import annotations
 
@@ -129,6 +133,7 @@ class MigrationBatches:
                 update(MigrationBatchRow).where(_BATCH_COLUMNS.id == batch.id, UNFINISHED).values(ended_at=tx.now)
             )
             return tx.connection.execute(end_batch).rowcount
+        # Act as the person who requested the batch, in the position (capacity) in which they did so.
         with tx.acting(Actor(batch.asked_by, batch.capacity)):
             state, obstacles = self._process_instance(batch, str(item.instance_id), item.promise)
         obstacles_json = codec.dumps(

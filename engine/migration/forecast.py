@@ -1,6 +1,7 @@
 """Forecasts which steps an instance can still reach in a process version, and which it cannot avoid.
 
-Both answers err towards "may": a step is certain or unreachable only if the diagram proves it.
+Both answers err towards "may": a step is certain or unreachable only if the diagram proves it. A scope is the process
+or a sub-process. An instance is sent back when it takes a flow to an earlier step, for example for rework.
 """
 
 from __future__ import annotations
@@ -26,6 +27,7 @@ class Forecast:
 
     def __init__(self, all_paths: Paths, open_paths: Paths, positions: frozenset[TokenPosition]) -> None:
         self.process = all_paths.process
+        # The elements that the instance can still enter.
         self.ahead = open_paths.ahead(positions)
         self._all_paths = all_paths
         self._paths = open_paths
@@ -64,6 +66,7 @@ class Forecast:
 
     @cached_property
     def _can_end(self) -> bool:
+        """Whether the instance can end at all. The empty ID means that no step has to be avoided."""
         return _Avoidance(self._paths, "").is_possible(self.process.id, self._positions)
 
 
@@ -91,7 +94,9 @@ class _Avoidance:
         if any(not position.started and position.element_id == self._step for position in scope_positions):
             return False
         ending = self._elements_that_can_end(children)
-        if all(self._can_reach_end(position.element_id, ending, leaves=leaves) for position, leaves in tokens.items()):
+        if all(
+            self._can_reach_end(position.element_id, ending, leaves=can_leave) for position, can_leave in tokens.items()
+        ):
             return True
         return any(self._aborts(self._elements[element_id]) for element_id in self._reachable_elements(tokens))
 
@@ -162,14 +167,14 @@ class _Avoidance:
             return not joins or reached_flows.issuperset(element.incoming)
 
         def successors(node: tuple[str, bool]) -> list[tuple[str, bool]]:
-            element_id, leaves = node
-            flows = self._paths.exits[element_id].possible if leaves else {}
+            element_id, can_leave = node
+            flows = self._paths.exits[element_id].possible if can_leave else {}
             reached_flows.update(flows)
             targets = (*flows.values(), *self._elements[element_id].boundary)
             return [(target, self._can_pass(target)) for target in targets if target != self._step and is_open(target)]
 
         start_nodes = [
-            (position.element_id, leaves) for position, leaves in tokens.items() if is_open(position.element_id)
+            (position.element_id, can_leave) for position, can_leave in tokens.items() if is_open(position.element_id)
         ]
         return (element_id for element_id, _leaves in walk_from(start_nodes, successors))
 

@@ -52,16 +52,18 @@ class Paths:
             if child.kind is ElementKind.START_EVENT or child.instantiate or begins_alone(child)
         ]
 
-    def after(self, element_ids: Iterable[str], closed: Collection[tuple[str, str]] = ()) -> set[str]:
-        """Return these elements and all that can follow them without using a closed pair of source and target."""
+    def after(self, element_ids: Iterable[str], blocked_edges: Collection[tuple[str, str]] = ()) -> set[str]:
+        """Return these elements and all that can follow them without using a blocked (source, target) pair."""
         return set(
             walk_from(
                 element_ids,
-                lambda source: (target for target in self._successors_by_id[source] if (source, target) not in closed),
+                lambda source: (
+                    target for target in self._successors_by_id[source] if (source, target) not in blocked_edges
+                ),
             )
         )
 
-    def ahead(self, positions: Iterable[TokenPosition], closed: Collection[tuple[str, str]] = ()) -> set[str]:
+    def ahead(self, positions: Iterable[TokenPosition], blocked_edges: Collection[tuple[str, str]] = ()) -> set[str]:
         """Return the elements that an instance can still enter."""
         start_ids = self._event_subprocesses(self.process.id)
         for position in positions:
@@ -75,9 +77,9 @@ class Paths:
                 start_ids += [
                     target
                     for target in following
-                    if target not in position.fired and (element.id, target) not in closed
+                    if target not in position.fired and (element.id, target) not in blocked_edges
                 ]
-        return self.after(start_ids, closed)
+        return self.after(start_ids, blocked_edges)
 
     @cached_property
     def returns(self) -> frozenset[tuple[str, str]]:
@@ -150,7 +152,7 @@ class Paths:
 
 
 def _exits(process: Process, element: Element, settled: Mapping[str, bool]) -> Exits:
-    """Apply the rules of `interpreter.flows.flows_out` to conditions that are true, false or unknown."""
+    """Select outgoing flows as the interpreter does, for conditions that are true, false or unknown."""
     flows = [process.flows[flow_id] for flow_id in element.outgoing]
     targets = {flow.id: flow.target for flow in flows}
     if element.kind is ElementKind.PARALLEL_GATEWAY:

@@ -1,4 +1,7 @@
-"""The positions of an instance's tokens, as plain values that the step forecast can compare and cache."""
+"""The positions of an instance's tokens, as plain values that can be compared and cached.
+
+A migration preview uses them to forecast which steps the instance will still reach.
+"""
 
 from __future__ import annotations
 
@@ -20,8 +23,9 @@ class TokenPosition(NamedTuple):
 
 
 def positions_of(instance: Instance) -> frozenset[TokenPosition]:
-    """Return the positions in all scopes of an instance whose parts are all loaded."""
+    """Return the token positions in the process and all sub-processes of a fully loaded instance."""
     tokens = (token for workflow in instance.workflows() for token in workflow.root_tokens())
+    # Omit helper tokens, which listen for an event sub-process or enclose a choice in an ad-hoc sub-process.
     return frozenset(
         _position(token) for token in tokens if not (token.task_spec.beside_scope or token.task_spec.holds_choice)
     )
@@ -29,7 +33,7 @@ def positions_of(instance: Instance) -> frozenset[TokenPosition]:
 
 def _position(token: Token) -> TokenPosition:
     spec = token.task_spec
-    multi_instance = token.many
+    repetition_progress = token.many
     listening = {child.task_spec for child in token.children}
     return TokenPosition(
         spec.element.id,
@@ -37,7 +41,7 @@ def _position(token: Token) -> TokenPosition:
         finished=token.state == DONE,
         flow=token.flow,
         repeats=spec.element.standard_loop is not None
-        or (multi_instance is not None and multi_instance.spawned < multi_instance.total),
+        or (repetition_progress is not None and repetition_progress.spawned < repetition_progress.total),
         fired=frozenset(
             event_spec.element.id for event_spec in spec.boundary if event_spec.listens and event_spec not in listening
         ),

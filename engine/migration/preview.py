@@ -1,4 +1,9 @@
-"""Previews a migration on a copy of an instance's state, giving the verdict and the changes to write."""
+"""Previews a migration on a copy of an instance's state, giving the verdict and the changes to write.
+
+A wait is a point at which the instance waits, such as a task or timer. A retained wait continues in the new version,
+and its time choice says whether the due time is kept or recalculated. A redirect replaces a removed step with another
+one. The `Route` holds both versions, their element mapping and the instance's timestamps.
+"""
 
 from __future__ import annotations
 
@@ -24,6 +29,7 @@ from engine.search_text import task_search_text
 from engine.states import JobKind, TaskState
 from engine.store.task import NEVER
 
+# The name of the main part of an instance's stored state.
 _HEAD: Final = ""
 _NO_SETTINGS: Final = UserTaskSettings()
 

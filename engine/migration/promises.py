@@ -1,4 +1,8 @@
-"""Compares what a preview promised for an instance with what its migration would do now."""
+"""Compares what a preview promised for an instance with what its migration would do now.
+
+The instance may have advanced since the preview. The promise is the earlier result and the verdict is the current one.
+Both give each affected step an outlook, which says how certainly the instance will reach it.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +96,7 @@ def _unannounced_timeouts(promise: MigrationPromise, verdict: MigrationVerdict) 
 
 
 def _path(change: StepChange) -> tuple[str, ...]:
+    """Identify a step by the call activities that lead to it, followed by its own ID."""
     return (*change.calls, change.element_id)
 
 

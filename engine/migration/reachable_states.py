@@ -102,7 +102,7 @@ class ReachableStates:
             raise TooManyWays
 
     def is_reachable(self, locations: Iterable[TokenLocation], *, without: str = "") -> bool:
-        """Return whether an instance can wait with exactly these tokens, never entering the element `without`.
+        """Return whether an instance can wait with exactly these tokens, never entering the avoided element.
 
         Raises:
             TooManyWays: The search exceeded its limits.
@@ -120,13 +120,13 @@ class ReachableStates:
         )
 
     def _search(
-        self, initial_state: _SearchState, goal: tuple[TokenLocation, ...], without: str, seen: set[_SearchState]
+        self, initial_state: _SearchState, goal: tuple[TokenLocation, ...], avoided_id: str, seen: set[_SearchState]
     ) -> bool:
         """Return whether a depth-first search from the initial state reaches the goal."""
         stack = [initial_state]
         while stack:
             state = stack.pop()
-            if state in seen or not self._can_reach_goal(state, without):
+            if state in seen or not self._can_reach_goal(state, avoided_id):
                 continue
             seen.add(state)
             if len(seen) > _MAX_STATES:
@@ -141,9 +141,9 @@ class ReachableStates:
                 return True
         return False
 
-    def _can_reach_goal(self, state: _SearchState, without: str) -> bool:
+    def _can_reach_goal(self, state: _SearchState, avoided_id: str) -> bool:
         """Return whether some token can still reach each remaining goal location."""
-        if any(element_id == without for element_id, _flow in state.moving):
+        if any(element_id == avoided_id for element_id, _flow in state.moving):
             return False
         current_ids = {element_id for element_id, _flow in (*state.moving, *state.waiting)}
         goal_ids = {element_id for element_id, _flow in state.remaining_goals}

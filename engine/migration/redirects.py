@@ -87,8 +87,10 @@ def next_elements(old: Process, new: Process, step: str, stops: Collection[str])
 def predecessors(old: Process, step: str, element_map: ElementMap) -> set[str]:
     """Return the new IDs of the nearest remaining elements at or before a step of the old version."""
 
-    def sources(one: str) -> list[str]:
-        return [] if one in element_map else [old.flows[flow].source for flow in old.elements[one].incoming]
+    def sources(element_id: str) -> list[str]:
+        return (
+            [] if element_id in element_map else [old.flows[flow].source for flow in old.elements[element_id].incoming]
+        )
 
     return {element_map[element_id] for element_id in walk_from([step], sources) if element_id in element_map}
 

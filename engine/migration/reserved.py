@@ -1,4 +1,8 @@
-"""Prevents a migration from moving an instance past a protected decision step."""
+"""Prevents a migration from moving an instance past a protected decision step, such as an approval.
+
+The application identifies these steps through its `reserved` port. `steps` has the old and new ID of each element at
+which the instance waits.
+"""
 
 from __future__ import annotations
 
@@ -36,39 +40,39 @@ def find_bypassed_decisions(
     entered_ids = load_entry_times(tx, instance_id)
     element_map, redirects = split_redirects(old, new, plan.elements)
     visited = {element_map.get(element_id, element_id) for element_id in entered_ids}
-    stops = mandatory_steps(reserved, new, deciding_call_ids)
+    mandatory_ids = mandatory_steps(reserved, new, deciding_call_ids)
     proposed = mapping.propose(old, new)
     source_by_target = {after: before for before, after in proposed.items()}
-    for before, after in remapped_steps:
-        proposed_target = proposed.get(before)
-        if proposed_target == after:
+    for old_id, new_id in remapped_steps:
+        proposed_target = proposed.get(old_id)
+        if proposed_target == new_id:
             continue
-        if before in redirects and after in next_elements(
-            old, new, before, mandatory_steps(reserved, old, calls(plan.source))
+        if old_id in redirects and new_id in next_elements(
+            old, new, old_id, mandatory_steps(reserved, old, calls(plan.source))
         ):
             continue
-        is_decision = before in {*reserved.steps(old), *calls(plan.source)}
+        is_decision = old_id in {*reserved.steps(old), *calls(plan.source)}
         if proposed_target is not None:
-            bypassed_step = find_bypassed_step(reserved, new, deciding_call_ids, (proposed_target, after), visited)
-        elif is_decision and after not in stops:
-            bypassed_step = before
-        elif after in source_by_target:  # The step was removed, so only the old version has a path from it.
+            bypassed_step = find_bypassed_step(reserved, new, deciding_call_ids, (proposed_target, new_id), visited)
+        elif is_decision and new_id not in mandatory_ids:
+            bypassed_step = old_id
+        elif new_id in source_by_target:  # The step was removed, so only the old version has a path from it.
             bypassed_step = find_bypassed_step(
-                reserved, old, calls(plan.source), (before, source_by_target[after]), entered_ids
+                reserved, old, calls(plan.source), (old_id, source_by_target[new_id]), entered_ids
             )
         else:
             bypassed_step = Bypasses(new).first_before(
-                after,
+                new_id,
                 [
                     element_id
-                    for element_id in stops
+                    for element_id in mandatory_ids
                     if element_id not in visited and (is_decision or element_id in source_by_target)
                 ],
             )
-        if bypassed_step is None and (proposed_target is not None or after in source_by_target):
-            bypassed_step = next(find_decisions_recorded_without_step(reserved, new, after), None)
+        if bypassed_step is None and (proposed_target is not None or new_id in source_by_target):
+            bypassed_step = next(find_decisions_recorded_without_step(reserved, new, new_id), None)
         if bypassed_step is not None:
-            yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, after)
+            yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, new_id)
 
 
 def find_awaited_decisions(
@@ -77,5 +81,6 @@ def find_awaited_decisions(
     """Yield an obstacle if an instance awaits a decision that the new version would handle differently."""
     reserved = tx.ports.reserved
     current_steps = [before for before, _after in steps]
+    # `awaits_word` returns the step at which such a decision is still to be announced.
     if reserved is not None and (step := reserved.awaits_word(tx.session, instance_id, current_steps, *versions)):
         yield Obstacle(ObstacleCode.AWAITS_WORD, step)

@@ -25,7 +25,7 @@ class Route:
     follows: frozenset[str] = frozenset()  # The timers of the new version that fire when their task is due.
     # The element that starts instead of each removed step.
     redirects: Mapping[str, str] = field(default_factory=dict)
-    origins: Mapping[str, str] = field(init=False)  # The inverse of `places`.
+    origins: Mapping[str, str] = field(init=False)  # The old ID of each mapped element, by its new ID.
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "origins", {target_id: element_id for element_id, target_id in self.places.items()})

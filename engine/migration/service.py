@@ -1,4 +1,9 @@
-"""The service that migrates one running instance to another version of its process, or undoes that."""
+"""The service that migrates one running instance to another version of its process, or undoes that.
+
+A plan maps old elements to new ones and chooses how running timers and due dates are treated. A verdict gives the
+result for one instance, and `verdict.moves` is true if no obstacle blocks it. A stuck path is one on which an instance
+could never continue.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Finds the conditions whose result is already known, because no step can change their variables first."""
+"""Finds the conditions whose result is already known, because no step can change their variables first.
+
+A migration preview uses these settled conditions to rule out branches that an instance will not take. `reserved` is the
+application's description of protected decision steps, such as approvals.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ class SettledConditions:
         self._process = paths.process
         self._form = form
         self._reserved = reserved
+        # By element ID, the variables that the element writes, and whether it may write any others.
         self._written: dict[str, tuple[frozenset[str], bool]] = {}
         self._stable: dict[frozenset[TokenPosition], dict[str, Expression]] = {}
 
@@ -48,15 +53,19 @@ class SettledConditions:
     def _stable_conditions(self, positions: frozenset[TokenPosition]) -> Iterator[tuple[str, Expression]]:
         """Yield the flow ID and condition wherever no step can change the result before it is evaluated."""
         current_ids = {position.element_id for position in positions}
-        live = self._paths.ahead(positions) | current_ids
+        remaining_ids = self._paths.ahead(positions) | current_ids
         for flow in self._process.flows.values():
-            if flow.condition is None or flow.source not in live or _depends_on_environment(flow.condition):
+            if flow.condition is None or flow.source not in remaining_ids or _depends_on_environment(flow.condition):
                 continue
             names = {name.partition(".")[0] for name in names_in(flow.condition)}
             if self._is_local(flow.source, names):
                 continue
-            closed = {(flow.source, target) for target in self._paths.exits[flow.source].possible.values()}
-            earlier = live if self._repeats(flow.source) else self._paths.ahead(positions, closed) | current_ids
+            outgoing_edges = {(flow.source, target) for target in self._paths.exits[flow.source].possible.values()}
+            earlier = (
+                remaining_ids
+                if self._repeats(flow.source)
+                else self._paths.ahead(positions, outgoing_edges) | current_ids
+            )
             if not any(self._writes(element_id, names) for element_id in sorted(earlier)):
                 yield flow.id, flow.condition
 
@@ -127,6 +136,7 @@ class SettledConditions:
         """Return whether an element may write one of the named variables."""
         element = self._process.elements[element_id]
         if element_id not in self._written:
+            # Output mappings hide an element's other results, unless `brings_all` is set.
             results = self._results(element) if element.brings_all or not element.outputs else ()
             paths = (*_declared_outputs(element), *(results or ()))
             self._written[element_id] = (
@@ -179,6 +189,7 @@ def _depends_on_environment(condition: Expression) -> bool:
 
 
 def _declared_outputs(element: Element) -> Iterator[str | None]:
+    """Yield the variables that an element's settings name: mapping targets, collections, codes and keys."""
     yield from (mapping.target for mapping in (*element.outputs, *element.keeps))
     yield from (settings.output_collection for settings in (element.multi_instance, element.ad_hoc) if settings)
     yield from (name for event in element.events for name in (event.code_variable, event.message_variable))

@@ -33,9 +33,11 @@ class MigratedState:
 
     obstacles: Sequence[Obstacle]
     steps: tuple[tuple[str, str], ...] = ()  # The old and new ID of each current element.
+    # Earlier steps of the new version that this instance never executed.
     passed_over: tuple[str, ...] = ()
     process: LoadedProcess | None = None  # The instance, loaded in its new version.
     effects: Sequence[Effect] = ()  # Waits that close or open, and variables that are initialised.
+    # The parts of the stored state to write and delete.
     change: StateChange | None = None
     retained_waits: Sequence[RetainedWait] = ()
     # The time choice and start of each new timer, by wait ID.
@@ -47,6 +49,7 @@ class MigratedState:
     after: frozenset[TokenPosition] = frozenset()
     entered: Collection[str] = ()  # The elements of the old version that the instance has visited.
     places: Mapping[str, str] = field(default_factory=dict)  # The element mapping without the redirected steps.
+    # Evaluates a condition with the instance's variables.
     evaluate: Evaluate | None = None
     # The element at which each stuck token can retry, by token ID.
     stuck: Mapping[str, str] = field(default_factory=dict)

@@ -1,4 +1,8 @@
-"""Compares an instance's forecasts in two process versions to find the steps it gains, misses or loses."""
+"""Compares an instance's forecasts in two process versions to find the steps it gains, misses or loses.
+
+A forecast gives each step an outlook, which says how certainly the instance will reach it. Its `ahead` has the steps
+that can still be reached, and `behind` those that are reached only if the instance is sent back.
+"""
 
 from __future__ import annotations
 

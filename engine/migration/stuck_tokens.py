@@ -1,4 +1,8 @@
-"""Finds where a token that is stuck at a faulty gateway continues in a version that replaces or removes the gateway."""
+"""Finds where a token that is stuck at a faulty gateway continues in a version that corrects it.
+
+The new version replaces or removes the gateway. `route` has both versions and their element mapping. A token's
+`task_spec` is its node, and a parked token has failed and waits for a retry.
+"""
 
 from __future__ import annotations
 

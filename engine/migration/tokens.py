@@ -2,6 +2,10 @@
 
 The instance is loaded in its old version. Nothing changes until every token has a target. The tokens are then moved,
 and the state is reloaded in the new version.
+
+`route` has both versions and their element mapping. A `spec` (a token's `task_spec`) is the executable node of an
+element. A `workflow` holds the tokens of the process or of the sub-process `workflow.host`. A parked token has failed
+and waits for a retry, and `records` list completed activities for compensation.
 """
 
 from __future__ import annotations
@@ -39,6 +43,7 @@ class TokenPlacement:
 
     def __init__(self, instance: Instance, route: Route) -> None:
         self.obstacles: list[Obstacle] = []
+        # Earlier steps of the new version that the instance never executed.
         self.passed_over: list[str] = []
         # The old and new ID of each current element, as an ordered set.
         self.steps: dict[tuple[str, str], None] = {}
@@ -63,6 +68,7 @@ class TokenPlacement:
     def find_targets(self) -> bool:
         """Find a target for every token. Record any obstacles, and return whether there were none."""
         instance = self._instance
+        # Queued tokens or unchecked conditional events (`to_look`) mean that the instance is in the middle of a step.
         if instance.moving or instance.work or instance.to_look:
             self._add_obstacle(ObstacleCode.NOT_AT_REST)
         for token in (descendant for root in instance.root_tokens() for descendant in instance.subtree(root)):
@@ -122,6 +128,7 @@ class TokenPlacement:
         spec = token.task_spec
         element = token.task_spec.element
         target_id = self._route.places.get(element.id)
+        # A helper node's name is its element's ID plus a suffix, which the target must have too.
         target_spec = None if target_id is None else scope.task_specs.get(target_id + spec.name[len(element.id) :])
         is_same_type = isinstance(target_spec, FlowNode) and type(target_spec) is type(spec)
         if self._is_listener(token) and not (is_same_type and self._is_still_attached(token, target_spec)):
@@ -195,6 +202,7 @@ class TokenPlacement:
         """Yield a code for each reason why the token's state would be invalid at the new element."""
         spec = token.task_spec
         old_element = token.task_spec.element
+        # `queued` has the elements that a sequential ad-hoc sub-process will start next.
         unmapped_ids = [element_id for element_id in token.queued or () if element_id not in self._route.places]
         is_open = token.id in self._instance.subprocesses
         checks = {
@@ -411,6 +419,7 @@ def _parent_token(token: Token) -> Token | None:
 
 
 def _compensation_settings(spec: FlowNode) -> tuple[object, ...]:
+    """Return whether a node can be compensated, whether it contains its own handler, and its handler's ID."""
     return spec.undoable, spec.opens_again, spec.undone_by and spec.undone_by.element.id
 
 
@@ -419,6 +428,7 @@ def _repetition_settings(element: Element, token: Token) -> tuple[object, ...]:
 
     The end condition is evaluated after each iteration, so it may change until the first iteration completes.
     """
+    # `many` is the progress of a loop or multi-instance activity.
     if token.many is None:
         return ()
     multi_instance = element.multi_instance

@@ -1,5 +1,8 @@
 """The second phase of a migration, which updates the tokens' waits to match the new version.
 
+A wait is what a token waits for, such as a task, timer or message. `route` has both versions and their mapping, and
+`route.origins` gives each element's old ID. A `spec` (a token's `task_spec`) is an element's executable node.
+
 A running timer or due date follows its `TimeChoice`, and an unchanged one needs no choice. Settings that are the same
 in both diagrams keep their current values, even if users have edited them. Changed settings are recalculated. The
 instance starts listening for new events, but events that have already fired do not fire again.
@@ -108,6 +111,7 @@ class WaitUpdate:
         elif kind is WaitKind.TIMER:
             self._keep_timer(token, old_spec.definition, retained)
         elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
+            # Forget the old condition's last value, and request a new check.
             token.held = None
             self._instance.to_look = True
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL) and _subscription_settings(
@@ -146,6 +150,7 @@ class WaitUpdate:
         choice: TimeChoice | None = TimeChoice.KEEP
         if spec.element.id not in self._route.follows:
             choice = self._time_choice(spec.element)
+        # Rebasing counts the new duration from the original start. `firing` is non-zero once the timer has fired.
         if choice is TimeChoice.REBASE and token.firing and self._is_timing_unchanged(spec.element):
             choice = TimeChoice.KEEP  # Rebasing an unchanged timer would give the same due time.
         if choice is TimeChoice.KEEP:

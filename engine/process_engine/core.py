@@ -1,4 +1,8 @@
-"""The process engine, which opens units of work and runs the jobs that each one causes."""
+"""The process engine, which opens units of work and runs the jobs that each one causes.
+
+A unit of work is one database transaction. The follow-up jobs that it creates (`uow.woken`) run right after its commit.
+A `Duty` is a scheduled job of the application. The base class `Verbs` has the public commands and queries.
+"""
 
 from __future__ import annotations
 
@@ -59,6 +63,7 @@ def _job_log_fields(job_id: int, uow: UnitOfWork | None, error: Exception | None
         return fields
     failure = JobFailure.of(error)
     element_id = failure.element_id
+    # `in_hand` is the row of the job that was running.
     if uow is not None and (job := uow.jobs.in_hand) is not None:
         element_id = element_id or job["element_id"]
         if job["instance_id"] is not None:  # A job that starts a called process does not lock the caller.

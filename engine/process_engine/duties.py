@@ -29,6 +29,7 @@ class ScheduledJobRunner:
         self._scheduled_jobs = tuple(scheduled_jobs)
         self._read = read
         self._do = do
+        # The indexes of the scheduled jobs whose last batch failed.
         self._failed: set[int] = set()
 
     def run(self, moments: DueTimes, now: dt.datetime, moment: dt.datetime | None, stopping: Callable[[], bool]) -> int:

@@ -1,4 +1,9 @@
-"""Applies a repair to a locked instance, and reports its effects by comparing the rows before and after."""
+"""Applies a repair to a locked instance, and reports its effects by comparing rows before and after.
+
+A repair is an administrator's manual change, such as moving a token or setting variables. A wait is a task, timer, job
+or subscription at which a token waits. Its ID is the token's ID, followed by `:<number>` if the wait has been reopened,
+as after a timer's firing. In the SQL statements, `run` is the instance's ID.
+"""
 
 from __future__ import annotations
 

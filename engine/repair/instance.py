@@ -1,6 +1,8 @@
 """An instance during a repair. A reopened task or timer can keep the timing of an earlier one.
 
-There is no default timing: a reopened task or timer without a `TimeChoice` is an obstacle.
+A repair is an administrator's manual change, such as moving a token. Each reopened task or timer needs a `TimeChoice`:
+keep the earlier due time, restart from now, or rebase (count again from the earlier start). There is no default, so a
+missing choice is an obstacle.
 """
 
 from __future__ import annotations
@@ -34,9 +36,11 @@ class PreviousTiming:
 
     element_id: str
     wait_id: str  # Empty for a timer that has ended.
+    # When the task or timer started.
     since: dt.datetime
     due_at: dt.datetime | None = None  # Unknown for a timer that has ended, so it is recalculated.
     follow_up_at: dt.datetime | None = None
+    # The task's ID, or empty for a timer.
     task: str = ""
     is_open: bool = False
     has_fired: bool = False
@@ -64,6 +68,7 @@ class RepairedInstance(RunningInstance):
             str, PreviousTiming
         ] = {}  # The previous timing of each moved token, by its target element.
         self._times = RepairTimings()
+        # The previous timings by element ID and iteration.
         self._earlier: dict[tuple[str, str], list[PreviousTiming]] = {}
         self._ended_timers: dict[str, tuple[PreviousTiming]] = {}  # By element ID.
         self._is_rebasing = False
@@ -150,6 +155,7 @@ class RepairedInstance(RunningInstance):
 
     def _open_timer(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keeps: bool) -> None:
         spec = token.task_spec
+        # `beside_scope` marks a node that listens for the start of an event sub-process.
         is_listener = spec.beside_scope or isinstance(spec, BoundaryEvent)
         if earlier.has_fired and (is_listener or token.cycle is not None):
             if token.cycle is not None or spec.element.interrupting:
@@ -170,4 +176,5 @@ class RepairedInstance(RunningInstance):
 
 def _iteration_of(wait_id: str) -> str:
     """Return the iteration of a repeated step to which a wait belongs, or an empty string for other steps."""
+    # A wait ID has the form `<token>.<iteration>:<firing>`, in which the last two parts are optional.
     return wait_id.partition(":")[0].partition(".")[2]

@@ -1,7 +1,10 @@
 """Repairs an instance in memory by moving, skipping or dropping tokens and by setting variables.
 
-The resulting token positions of each scope must be reachable in the process version (see
-`engine.migration.reachable_states`). This ensures that no join waits forever or fires twice.
+The resulting token positions of each scope (the process or a sub-process) must be reachable in the process version.
+This ensures that no join waits forever or fires twice.
+
+A `workflow` holds the tokens of one scope, and a `spec` (a token's `task_spec`) is an element's executable node.
+`handles_events` marks an event sub-process, and `beside_scope` the listener that waits for its start event.
 """
 
 from __future__ import annotations
@@ -76,6 +79,7 @@ class _RepairPass:
         """Apply one repair step to its tokens."""
         if step.act is RepairAct.SET:
             self._set_variables(step)
+        # `LEAVE_OUT` is the skipping of a protected decision step.
         elif step.act in (RepairAct.SKIP, RepairAct.LEAVE_OUT):
             for token in tokens:
                 self._expect_alive(token)
@@ -108,6 +112,7 @@ class _RepairPass:
             self._process.set_variables(step.scope, step.variables)
         except StateConflict as conflict:
             raise _make_refusal(ObstacleCode.NO_SCOPE, message=conflict.message) from conflict
+        # Retry the failed tokens with the new values.
         self._process.take_up()
 
     # -- skipping a step ---------------------------------------------------------------------------------------------
@@ -122,6 +127,7 @@ class _RepairPass:
             raise _make_refusal(ObstacleCode.CANNOT_SKIP, spec.element.id)
         self._refuse_transaction(token)
         self._unschedule(token)
+        # The token represents a whole loop or multi-instance activity.
         if token.many is not None:
             spec.end_early(token)
             return
@@ -168,6 +174,7 @@ class _RepairPass:
         """Terminate a token with its children and listeners, and return the IDs of the waits that end."""
         self._expect_alive(token)
         spec = token.task_spec
+        # A nested token is either one of several competing events or one repetition of an activity.
         if token.parent is not token.workflow.task_tree:
             raise _make_refusal(
                 ObstacleCode.IN_A_RACE if token.wrapper is None else ObstacleCode.IN_A_BODY, spec.element.id
@@ -191,6 +198,7 @@ class _RepairPass:
         if spec is None:
             raise _make_refusal(ObstacleCode.UNKNOWN_ELEMENT, element_id)
         is_event_driven = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
+        # An activity has a `door` if it needs several tokens to start.
         if is_event_driven or spec.joins or spec.door is not None:
             raise _make_refusal(ObstacleCode.NOT_A_PLACE, element_id)
         path = [spec]
@@ -234,6 +242,7 @@ class _RepairPass:
             raise _make_refusal(ObstacleCode.MOVED_ON)
         ancestor: Token | None = token
         while ancestor is not None:
+            # These are set on tokens that take part in a running compensation.
             if ancestor.driver is not None or ancestor.pending is not None:
                 raise _make_refusal(ObstacleCode.UNDOING, token.task_spec.element.id)
             ancestor = ancestor.wrapper or ancestor.workflow.host

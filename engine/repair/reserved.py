@@ -1,4 +1,8 @@
-"""Prevents a repair from bypassing a protected decision step or setting its result."""
+"""Prevents a repair from bypassing a protected decision step or setting its result.
+
+The application identifies these steps, such as approvals, through its `reserved` port. Only the action `LEAVE_OUT` may
+skip one, and it must name a law or rule as its `basis`. A decision's subject is what is decided on.
+"""
 
 from __future__ import annotations
 
@@ -37,10 +41,10 @@ def find_decision_obstacles(
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops = mandatory_steps(reserved, process, calls)
+    mandatory_ids = mandatory_steps(reserved, process, calls)
     bypasses = Bypasses(process)
     tokens = _tokens_by_id(instance)
-    visited = load_entry_times(instance.tx, instance.id) if stops else {}
+    visited = load_entry_times(instance.tx, instance.id) if mandatory_ids else {}
     for step in steps:
         current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]
         if step.act is RepairAct.SET and (decision_step := writer_of(reserved, process, step.variables)):
@@ -50,7 +54,7 @@ def find_decision_obstacles(
                 element_id
                 for current_id in current_ids
                 for element_id in (current_id, *bypasses.inside(current_id))
-                if element_id in stops
+                if element_id in mandatory_ids
             )
             yield from (Obstacle(ObstacleCode.DECIDED_THERE, element_id) for element_id in affected_decisions)
             if decision_step := writer_of(reserved, process, step.variables):
@@ -69,7 +73,7 @@ def find_decision_obstacles(
             tasks = (
                 element_id
                 for element_id in current_ids
-                if element_id in stops and process.elements[element_id].kind in _SKIPPABLE_DECISION_KINDS
+                if element_id in mandatory_ids and process.elements[element_id].kind in _SKIPPABLE_DECISION_KINDS
             )
             if len(current_ids) != 1 or not list(tasks):
                 has_missing_tokens = len(current_ids) < len(step.tokens)

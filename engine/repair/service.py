@@ -105,6 +105,7 @@ class Repairs:
         steps = tuple(replace(step, variables=checked_variables(self._tx, step.variables)) for step in plan.steps)
         instance = lock_instance(self._tx, parse_id(plan.instance_id, InstanceNotFound))
         row: Any = self._tx.connection.execute(_SELECT_INSTANCE, {"key": instance.id}).mappings().one()
+        # `asked_as` is the name under which the permission policy knows the step's action.
         for action in dict.fromkeys(step.act.asked_as for step in steps):
             check(self._tx, action, instance_view(row, instance.deployed.definition))
         self._expect_repairable(instance, plan)

@@ -1,4 +1,8 @@
-"""Notifies the host of the steps that a repair skips, and of the tasks that end as a result."""
+"""Notifies the host application of the steps that a repair skips, and of the tasks that end with them.
+
+A repair is an administrator's manual change to an instance. Its action `LEAVE_OUT` skips a protected decision step,
+such as an approval. The application receives a `LeftOut` description through its `reserved` port.
+"""
 
 from __future__ import annotations
 
@@ -102,6 +106,7 @@ class SkippedSteps:
     def _tokens_ending_with(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
         """Return a token and the tokens in its sub-process or multi-instance items, which end with it."""
         inner_ids = set(Bypasses(self.run.deployed.process).inside(token.element_id))
+        # The token represents a whole repeated activity, so all its repetitions end too.
         if token.whole:
             inner_ids.add(token.element_id)
         depth = len(token.items)

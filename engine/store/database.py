@@ -127,6 +127,7 @@ def begin(connection: Connection, *, writes: bool) -> RootTransaction:
     """
     raw: Any = connection.connection.dbapi_connection
     if not isinstance(raw, _Connection):
+        # On PostgreSQL, this selects REPEATABLE READ for a read-only transaction.
         raw.reads_one_moment(not writes)
         return connection.begin()
     raw.will_write = writes
@@ -225,6 +226,7 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
         hide_parameters=True,
         connect_args=options,
     )
+    # A circuit breaker: `notice` records a timeout, `ask` then raises for a while, and `end` resets it.
     outage = Outage()
     driver = engine.dialect.loaded_dbapi
 
@@ -237,6 +239,7 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
         except driver.errors.ConnectionTimeout:
             outage.notice()
             raise
+        # Set the response timeout, and have timeouts reported to the circuit breaker.
         connection.be_patient(timeout, outage)
         return connection
 

@@ -16,6 +16,7 @@ class DeploymentRow(Base):
     id: Mapped[Key]
     at: Mapped[Moment]
     author: Mapped[Txt]
+    # The position in which the author acted.
     capacity: Mapped[Txt]
     note: Mapped[Txt]
     warnings: Mapped[Json]

@@ -68,6 +68,7 @@ class DraftEventRow(Base):
     at: Mapped[Moment]
     kind: Mapped[Txt]
     actor: Mapped[Txt]
+    # The position in which the actor acted.
     capacity: Mapped[Txt]
     revision: Mapped[int]
     note: Mapped[Txt]

@@ -8,13 +8,13 @@ from typing import Final
 
 _TOKEN_BITS: Final = 27
 _HASHED: Final = 1 << (_TOKEN_BITS - 1)
-# Read as a number in base 11, it stays below `_HASHED`.
+# A token ID such as `t3.0.2` that, read in base 11 with the dot as a digit, is smaller than the flag above.
 _SHORT_TOKEN: Final = re.compile(r"t([1-9][0-9.]{0,6})")
 
 
 def element_instance_id(instance_id: int | str, token_id: str) -> int:
     """Return the ID of a token's `ElementInstance`. The lowest 27 bits stand for the token."""
-    # Hashes could collide among thousands of parallel tokens.
+    # Short token IDs are encoded exactly, because hashes could collide among thousands of parallel tokens.
     if short_match := _SHORT_TOKEN.fullmatch(token_id):
         number = int(short_match[1].replace(".", "a"), 11)
     else:

@@ -1,7 +1,8 @@
 """Databases that hold only the engine's tables.
 
-They follow the same revisions as a full database. A migration declares `tables = "engine"` if it changes only the
-engine's tables, or `tables = "both"` if its `upgrade` takes the flags `engine` and `product`. All others are skipped.
+They follow the same revisions as a full database, which also has the tables of the planning application (the
+"product"). A migration declares `tables = "engine"` if it changes only the engine's tables, or `tables = "both"` if its
+`upgrade` takes the flags `engine` and `product`. All others are skipped.
 """
 
 from __future__ import annotations

@@ -31,6 +31,7 @@ class HistoryRow(Base):
     seq: Mapped[int] = mapped_column(primary_key=True)
     at: Mapped[Moment]
     actor: Mapped[Txt]
+    # The position in which the actor acted.
     capacity: Mapped[Txt]
     kind: Mapped[Txt]
     element_id: Mapped[Txt | None]

@@ -36,7 +36,9 @@ class JobRow(Base):
     definition_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"))
     instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
     element_id: Mapped[Txt | None]
+    # The interpreter's ID for the point at which a token waits for this job.
     wait_id: Mapped[Txt | None]
+    # The part of the instance's stored state that contains that token.
     part: Mapped[Txt | None]
     state: Mapped[Txt]
     held: Mapped[bool]

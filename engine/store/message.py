@@ -67,7 +67,9 @@ class SubscriptionRow(Base):
     definition_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"))
     instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
     element_id: Mapped[Txt]
+    # The interpreter's ID for the point at which a token waits.
     wait_id: Mapped[Txt | None]
+    # The part of the instance's stored state that contains that token.
     part: Mapped[Txt | None]
     # The message that is being delivered to this subscription.
     message_id: Mapped[int | None] = mapped_column(BIG)

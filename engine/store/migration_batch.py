@@ -28,6 +28,7 @@ class MigrationBatchRow(Base):
     plan: Mapped[Json]  # The element mapping and the time choices.
     reason: Mapped[Txt]
     asked_by: Mapped[Txt]
+    # The position in which the requester acted.
     capacity: Mapped[Txt]
     asked_at: Mapped[Moment]
     ended_at: Mapped[Moment | None]
@@ -50,4 +51,4 @@ class MigrationItemRow(Base):
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), primary_key=True)
     state: Mapped[Txt]
     obstacles: Mapped[Json | None]  # The obstacles that blocked the migration.
-    promise: Mapped[Json | None]  # The `MigrationPromise`, if the requester saw a preview.
+    promise: Mapped[Json | None]  # The result that the requester saw in a preview, if any.

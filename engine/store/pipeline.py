@@ -25,7 +25,7 @@ from engine.store.outages import ServerSilent
 _MAX_PREPARED: Final = 400
 _SUCCESS_STATUSES: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
 _AS_TEXT: Final = [PyFormat.TEXT]
-_DIVISION_BY_ZERO: Final = "22012"  # The SQLSTATE that `_of_one_row` causes on purpose.
+_DIVISION_BY_ZERO: Final = "22012"  # The SQLSTATE that `_require_changed_row` causes on purpose.
 _OUTDATED: Final = b"0A000"  # A schema change has altered the result type of a prepared statement.
 
 ResultRow = tuple[Any, ...]
@@ -69,6 +69,7 @@ class Pipeline:
     """Sends batches of statements on one connection, and tracks the statements prepared on the server."""
 
     def __init__(self, connection: BaseConnection[Any]) -> None:
+        # Whether statements may be prepared on the server.
         self.prepares = False
         self.timeout: float | None = None  # The timeout in seconds for a response from the server.
         self._pgconn = connection.pgconn

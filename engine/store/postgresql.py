@@ -1,7 +1,8 @@
 """A PostgreSQL dialect that queues writes and sends them with the next query, to save round trips.
 
-The order of statements is preserved: the queue is sent before any SQLAlchemy statement, savepoint or commit. This
-module is imported only when PostgreSQL is used, because its driver is an optional dependency.
+The order of statements is preserved: the queue is sent before any SQLAlchemy statement, savepoint or commit. In method
+names, a "journey" is a round trip through the statement pipeline, and "waiting" means queued. This module is imported
+only when PostgreSQL is used, because its driver is an optional dependency.
 """
 
 from __future__ import annotations

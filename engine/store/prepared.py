@@ -3,6 +3,9 @@
 The statements that every command runs use this module, because SQLAlchemy's execution overhead is three times what
 SQLite needs for the work. Statements keep their SQLAlchemy types and raise SQLAlchemy's errors. If an engine has event
 listeners or echoes its SQL, the statements run through SQLAlchemy as usual.
+
+`raw` is the engine's subclass of the driver's connection. Its `ask` runs a statement, `later` queues a write and
+`ask_ahead` prefetches a query. `travels` is true if queries cost a network round trip.
 """
 
 from __future__ import annotations
@@ -89,7 +92,7 @@ class Prepared:
         return int(_execute_raw(connection, raw, self._get_compiled(connection, values), values).rowcount)
 
     def add(self, connection: Connection, values: Values) -> int:
-        """Execute an insert on SQLite and return the new row ID. This is faster there than `RETURN_DATA_STEP`."""
+        """Execute an insert on SQLite and return the new row ID. This is faster there than `RETURNING`."""
         raw = _driver_connection(connection)
         if raw is None:
             return connection.execute(self._statement, values).lastrowid
@@ -287,6 +290,7 @@ def _execute_raw(connection: Connection, raw: Any, compiled: _CompiledStatement,
 
 
 def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _CompiledStatement:
+    # PostgreSQL has a separate dialect, with `$1` placeholders, for statements that are sent directly.
     dialect = getattr(dialect, "of_journeys", dialect)
     compiled = statement.compile(dialect=dialect, column_keys=list(names) or None)
     assert isinstance(compiled, SQLCompiler)

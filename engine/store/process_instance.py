@@ -49,10 +49,13 @@ class InstanceRow(Base):
     ended_at: Mapped[Moment | None]
     started_by: Mapped[Txt]
     parent_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
+    # The ID under which the parent's call activity waits for this instance.
     parent_wait_id: Mapped[Txt | None]
+    # The part of the parent's state that contains that call activity's token.
     parent_part: Mapped[Txt | None]
     parent_element_id: Mapped[Txt | None]
     root_id: Mapped[int | None] = mapped_column(BIG)  # The instance's own ID if it has no parent.
+    # The name and correlation key of the message that started the instance, if one did.
     message_name: Mapped[Txt | None]
     message_key: Mapped[Txt | None]
     end_reason: Mapped[Txt | None]
@@ -60,7 +63,7 @@ class InstanceRow(Base):
     lock_version: Mapped[int]
     history_count: Mapped[int]
     history_head: Mapped[bytes] = mapped_column(LargeBinary)
-    # Whether an audit anchor covers the current `history_head`.
+    # Whether a signed checkpoint of the audit log (an anchor) covers the current `history_head`.
     anchored: Mapped[bool] = mapped_column(server_default=false())
     variables: Mapped[Json | None]  # The final process variables. Until the end, they are in the state parts.
     tenant: Mapped[Txt | None]

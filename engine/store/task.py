@@ -1,4 +1,7 @@
-"""The tables of user tasks and of the candidates who may claim them."""
+"""The tables of user tasks and of the candidates who may claim them.
+
+A task's subject is the thing that its business key identifies, such as a plan.
+"""
 
 from __future__ import annotations
 
@@ -77,7 +80,9 @@ class TaskRow(Base):
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"))
     definition_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_definition.id"))
     business_key: Mapped[Txt | None]
+    # The interpreter's ID for the point at which a token waits for this task.
     wait_id: Mapped[Txt]
+    # The part of the instance's stored state that contains that token.
     part: Mapped[Txt]
     element_id: Mapped[Txt]
     name: Mapped[Txt]
