@@ -61,9 +61,8 @@ class TokenPlacement:
         self._route = route
         self._specs: dict[str, FlowNode] = {}  # The target node, by token ID.
         self._flows: dict[str, str] = {}  # The new incoming flow of each token at a join, by token ID.
-        self._obsolete_listeners: list[
-            Token
-        ] = []  # Tokens that await events which the new version no longer has there.
+        # Tokens that await events which the new version no longer has there.
+        self._obsolete_listeners: list[Token] = []
 
     def find_targets(self) -> bool:
         """Find a target for every token. Record any obstacles, and return whether there were none."""
@@ -205,25 +204,24 @@ class TokenPlacement:
         # `queued` has the elements that a sequential ad-hoc sub-process will start next.
         unmapped_ids = [element_id for element_id in token.queued or () if element_id not in self._route.places]
         is_open = token.id in self._instance.subprocesses
-        checks = {
-            ObstacleCode.UNDOING: token.driver is not None
-            or token.pending is not None
-            or isinstance(spec, CompensationDriver),
-            ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
-            ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity)
-            and old_element.start_quantity != new_element.start_quantity,
-            ObstacleCode.NOT_AT_REST: token.state == IN_TRANSIT and token.flow is not None and not _is_at_join(token),
-            ObstacleCode.INPUTS_CHANGED: token.entered and old_element.inputs != new_element.inputs,
-            ObstacleCode.ITEMS_CHANGED: _repetition_settings(old_element, token)
-            != _repetition_settings(new_element, token),
-            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB
-            and _work_settings(old_element) != _work_settings(new_element),
-            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD
-            and _call_target(old_element) != _call_target(new_element),
-            ObstacleCode.CHOICES_CHANGED: is_open
-            and (bool(unmapped_ids) or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)),
-        }
-        yield from (code for code, applies in checks.items() if applies)
+        if token.driver is not None or token.pending is not None or isinstance(spec, CompensationDriver):
+            yield ObstacleCode.UNDOING  # The token takes part in a running compensation.
+        if isinstance(spec, ComplexJoin):
+            yield ObstacleCode.COMPLEX_GATEWAY
+        if isinstance(spec, StartQuantity) and old_element.start_quantity != new_element.start_quantity:
+            yield ObstacleCode.JOIN_CHANGED
+        if token.state == IN_TRANSIT and token.flow is not None and not _is_at_join(token):
+            yield ObstacleCode.NOT_AT_REST
+        if token.entered and old_element.inputs != new_element.inputs:
+            yield ObstacleCode.INPUTS_CHANGED
+        if _repetition_settings(old_element, token) != _repetition_settings(new_element, token):
+            yield ObstacleCode.ITEMS_CHANGED
+        if token.wait is WaitKind.JOB and _work_settings(old_element) != _work_settings(new_element):
+            yield ObstacleCode.WORK_CHANGED
+        if token.wait is WaitKind.CHILD and _call_target(old_element) != _call_target(new_element):
+            yield ObstacleCode.CALL_CHANGED
+        if is_open and (unmapped_ids or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)):
+            yield ObstacleCode.CHOICES_CHANGED
 
     def _record_old_due_date(self, token: Token) -> None:
         """Record a task's due date in the old version, counted from the task's start."""

@@ -122,14 +122,14 @@ def apply_repair(
     path = tx.connection.execute(_SELECT_ENTERED_ELEMENTS, {"run": instance.id, "since": revision}).scalars().all()
     obstacles = tuple(dict.fromkeys(repaired_process.instance.obstacles))
     verdict = RepairVerdict(
-        str(instance.id),
-        revision,
-        obstacles,
-        tuple(ended),
-        tuple(opened),
-        time_moves,
-        tuple(map(str, path)),
-        instance.state,
+        instance_id=str(instance.id),
+        revision=revision,
+        obstacles=obstacles,
+        ended=tuple(ended),
+        opened=tuple(opened),
+        times=time_moves,
+        path=tuple(map(str, path)),
+        state=instance.state,
     )
     if obstacles:
         raise RepairRefused(verdict)

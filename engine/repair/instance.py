@@ -64,9 +64,8 @@ class RepairedInstance(RunningInstance):
         self.decided: list[tuple[Wait, TimeChoice, PreviousTiming]] = []
         self.withdrawn: set[str] = set()  # The IDs of the waits that the repair has ended.
         self.has_placed_tokens = False  # Whether the repair has placed a token. If not, waits open normally.
-        self.moved_timings: dict[
-            str, PreviousTiming
-        ] = {}  # The previous timing of each moved token, by its target element.
+        # The previous timing of each moved token, by its target element.
+        self.moved_timings: dict[str, PreviousTiming] = {}
         self._times = RepairTimings()
         # The previous timings by element ID and iteration.
         self._earlier: dict[tuple[str, str], list[PreviousTiming]] = {}
