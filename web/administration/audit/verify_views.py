@@ -1,4 +1,7 @@
-"""Views that verify the whole audit log, or export it for verification elsewhere."""
+"""Views that verify the whole audit log, or export it for verification elsewhere.
+
+The log has one hash chain for each process instance, and anchors are signed checkpoints of these chains.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +36,7 @@ def check() -> Response:
     services = composition()
     transact(verification.request_check)
     verifier = verification.Verifier(services.engine, services.settings)
+    # Calling the verifier starts it in a background thread.
     verifier(services.engine.clock.now())
     verifier.wait(WAIT_SECONDS)
     return redirect(url_for("audit.index"), code=303)
@@ -55,6 +59,7 @@ def export() -> Response:
     try:
         zip_file = _build_export_archive()
     except OSError:
+        # "due" is the flash style for warnings.
         flash(_("The server has no disk space for the export. Ask the operator for it: saanphaen audit export."), "due")
         return redirect(url_for("audit.index"), code=303)
     return download(zip_file, f"audit-{today}.zip", "application/zip")

@@ -33,6 +33,7 @@ from workflows.organization.authority import AUDITOR
 PAGE_SIZE: Final = 50
 MAX_SHEET_ROWS: Final = 10_000
 _BATCH_SIZE: Final = 500
+# The form builder prefixes the name of every input with "v:".
 _PERSON_FIELD: Final = "v:person"
 _DATE_FIELDS: Final = ("v:first", "v:last")
 REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, DATA_CHANGES, RELEASES, LEDGER)
@@ -92,37 +93,37 @@ def authority() -> ResponseReturnValue:
 @requires_role(AUDITOR)
 def search() -> ResponseReturnValue:
     """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
-    matching = (register for register in REGISTERS if register.endpoint == request.form.get("register"))
+    matching = (log for log in REGISTERS if log.endpoint == request.form.get("register"))
     return _search(next(matching, HISTORIES))
 
 
-def _search(register: SearchableLog) -> ResponseReturnValue:
+def _search(log: SearchableLog) -> ResponseReturnValue:
     form_data = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
     before = request.args.get("before", "")
     with reading() as read:
-        form, criteria = search_form(read, form_data, register.list_actions(), of_plans=register.of_plans)
-        search_url = f"{url_for(register.endpoint)}?{_query_string(form_data, criteria)}"
+        form, criteria = search_form(read, form_data, log.list_actions(), of_plans=log.of_plans)
+        search_url = f"{url_for(log.endpoint)}?{_query_string(form_data, criteria)}"
         if request.method == "POST" and not form.errors:
             return redirect(f"{search_url}#lists", code=303)
         if "sheet" in request.args and not form.errors:
-            all_results = list(islice(_all_results(read, register, criteria), MAX_SHEET_ROWS + 1))
+            all_results = list(islice(_all_results(read, log, criteria), MAX_SHEET_ROWS + 1))
             if len(all_results) <= MAX_SHEET_ROWS:
-                return download_sheet(_results_sheet(register, all_results), "xlsx")
+                return download_sheet(_results_sheet(log, all_results), "xlsx")
             message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=MAX_SHEET_ROWS)
             add_error(form, "first", message)
-        results = () if form.errors else register.find(read, criteria, before, PAGE_SIZE + 1)
+        results = () if form.errors else log.find(read, criteria, before, PAGE_SIZE + 1)
         page_results, pagination = cursor_page("before", results, PAGE_SIZE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
             registers=REGISTERS,
-            register=register,
+            register=log,
             proof=load_verification_status(read),
             form=form,
             plans=_plans_with_reports(read, criteria),
             is_narrowed=any(astuple(criteria)),
             found=page_results,
             searched=search_url,
-            elsewhere=_links_to_other_logs(read, register, form_data, criteria),
+            elsewhere=_links_to_other_logs(read, log, form_data, criteria),
             pagination=pagination,
         )
     return page, 422 if form.errors else 200
@@ -146,10 +147,8 @@ def _links_to_other_logs(
     query = _query_string(
         {name: values for name, values in form_data.items() if name.startswith(_DATE_FIELDS)}, person_criteria
     )
-    others = (
-        register for register in REGISTERS if register is not current and register.find(read, person_criteria, "", 1)
-    )
-    return [(str(register.title), f"{url_for(register.endpoint)}?{query}#lists") for register in others]
+    others = (log for log in REGISTERS if log is not current and log.find(read, person_criteria, "", 1))
+    return [(str(log.title), f"{url_for(log.endpoint)}?{query}#lists") for log in others]
 
 
 def _plans_with_reports(read: Reading, criteria: AuditCriteria) -> list[tuple[str, str]]:
@@ -158,14 +157,14 @@ def _plans_with_reports(read: Reading, criteria: AuditCriteria) -> list[tuple[st
     return [(cycle, criteria.unit) for _id, _key, cycle in rows]
 
 
-def _all_results(read: Reading, register: SearchableLog, criteria: AuditCriteria) -> Iterator[AuditSearchResult]:
+def _all_results(read: Reading, log: SearchableLog, criteria: AuditCriteria) -> Iterator[AuditSearchResult]:
     before = ""
-    while results := register.find(read, criteria, before, _BATCH_SIZE):
+    while results := log.find(read, criteria, before, _BATCH_SIZE):
         yield from results
         before = results[-1].place
 
 
-def _results_sheet(register: SearchableLog, results: list[AuditSearchResult]) -> ExportSheet:
+def _results_sheet(log: SearchableLog, results: list[AuditSearchResult]) -> ExportSheet:
     headings = (
         _("Day"),
         _("Time"),
@@ -191,4 +190,4 @@ def _results_sheet(register: SearchableLog, results: list[AuditSearchResult]) ->
         )
         for result in results
     )
-    return ExportSheet(str(register.title), headings, rows)
+    return ExportSheet(str(log.title), headings, rows)

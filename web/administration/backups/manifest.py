@@ -25,10 +25,13 @@ class Member:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AuditState:
-    """The audit trail at the moment of the backup; `heads` is one hash over the heads of all chains."""
+    """The state of the audit log, which has one hash chain for each process instance, at the backup."""
 
+    # the number of chains
     chains: int
+    # the number of entries
     lines: int
+    # one hash over the last hashes (heads) of all chains
     heads: str
     verified: bool
 

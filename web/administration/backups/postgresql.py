@@ -154,7 +154,10 @@ class PostgresqlTarget:
     def load(
         self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
     ) -> str:
-        """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back."""
+        """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back.
+
+        The returned note about the old database is empty, because PostgreSQL's old tables are not kept.
+        """
         self.ensure_unused()
         report_progress(_LOADING, 0, 0)
         with tempfile.TemporaryDirectory(dir=dump.parent) as name:

@@ -24,9 +24,12 @@ class Dump:
     """A database as it was at one moment, in a file."""
 
     path: Path
+    # sqlite or postgresql
     store: str
     store_version: str
+    # the database's schema revision
     revision: str
+    # the number of rows in each table
     counts: Mapping[str, int]
     audit: AuditState
     findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
@@ -104,7 +107,7 @@ def revision_of(connection: Connection) -> str | None:
 def verify_audit_log(
     connection: Connection, report_progress: ProgressCallback
 ) -> tuple[AuditState, tuple[AuditFinding, ...]]:
-    """Verify all chains as this connection sees them."""
+    """Verify the audit log's hash chains, and return their state and the first failures."""
     findings: list[AuditFinding] = []
     finding_count = 0
 

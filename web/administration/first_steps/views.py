@@ -1,7 +1,7 @@
 """The page that leads from an empty installation to its first task, through people, accounts and a cycle.
 
-In a one-unit installation, the administrator enters one name, and the page creates a planner, the second account and an
-invitation slip.
+A one-unit installation serves a single province or cluster of provinces. There, the administrator enters one name, and
+the page creates a planner, the second account and an invitation slip, which is a printed link for setting a password.
 """
 
 from __future__ import annotations
@@ -61,6 +61,7 @@ _IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
 class ColleagueForm(Form):
     """Names the first colleague."""
 
+    # the prefix of the inputs' names in the HTML form
     name_prefix = "v:"
 
     name = Text(_l("Title, name and surname"), limit=200)
@@ -82,6 +83,7 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
     """Appoint and invite a unit's planner. Auditors see the same records as for any appointment and invitation."""
 
     kind: ClassVar[str] = "add_first_colleague"
+    # the actions of the two-person rule that this command performs
     covers: ClassVar[tuple[str, ...]] = ("appoint",)
 
     unit: str
@@ -129,6 +131,7 @@ def _title(read: Reading, command: AddFirstColleague) -> str:
     return str(_("Appoint %(name)s: %(position)s", name=command.name, position=position))
 
 
+# Register how the command is shown. It requires the user to have confirmed their identity recently.
 presents(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
 
 
@@ -196,10 +199,10 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
 
 def _national_page() -> str:
     with reading() as read:
-        standing = _setup_progress(read.session, count_invitees(read.session, now=read.now))
+        progress = _setup_progress(read.session, count_invitees(read.session, now=read.now))
     return render_template(
         "first_steps/index.html",
-        standing=standing,
+        standing=progress,
         provinces=[(code, name) for code, name in served_choices() if code in provinces()],
         passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),

@@ -1,7 +1,10 @@
 """The pages on which a second administrator lists, reviews and answers change requests.
 
-The review does a dry run of the request, to show the approver what it changes or why it can no longer be approved. It
-builds the before-and-after tables for one page at a time.
+A change request is a change of rules or rights that needs two-person approval. The endpoint names call it an "asked
+act". The review does a dry run of the request, to show the approver what it changes or why it can no longer be
+approved. It builds the before-and-after tables for one page at a time.
+
+The flash categories "done", "due" and "late" are the styles for success, warning and error.
 """
 
 from __future__ import annotations
@@ -90,6 +93,7 @@ def tables_of(read: Reading, overview: RequestOverview) -> tuple[list[SectionTab
 def _mark(row: ApprovalDifference, translated: TranslatedDifference) -> MarkedRow:
     if row.before and row.after:
         return MarkedRow(translated.item, *redline(translated.before, translated.after))
+    # A segment is a text and whether to highlight it.
     return MarkedRow(translated.item, [(translated.before, True)] if row.before else [], [(translated.after, False)])
 
 
@@ -163,11 +167,13 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     with reading() as read:
         change_request = get_change(read.session, number)
         may_approve = may_approve_repair(read, change_request.asked_by)
-    outdated = review(change_request).outdated if state is RequestState.REFUSED and request.form.get("outdated") else ""
+    outdated_reason = (
+        review(change_request).outdated if state is RequestState.REFUSED and request.form.get("outdated") else ""
+    )
     if (
         state is RequestState.REFUSED
         and change_request.is_waiting
-        and not outdated
+        and not outdated_reason
         and (problem := reason_problem(note))
     ):
         return _render_request(number, note=note, problem=problem), 422
@@ -178,8 +184,8 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     try:
         if state is RequestState.APPROVED:
             return _approve(change_request)
-        if outdated:
-            return _close_outdated(number, outdated)
+        if outdated_reason:
+            return _close_outdated(number, outdated_reason)
         transact(lambda uow: close(uow, number, state, note=note))
     except RequestAnswered:
         flash(_("Someone else has already acted on this. Check the current status."), "due")
@@ -217,7 +223,10 @@ def _render_list(parameters: MultiDict[str, str], text: str) -> str:
 
 
 def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
-    """Apply a request, or close it as outdated. A result that is shown only once, such as a slip, is the response."""
+    """Apply a request, or close it as outdated.
+
+    If the command has a result that is shown only once, such as a printed sign-in link, that page is the response.
+    """
     number = change_request.id
     command = command_of(change_request) if change_request.kind else review(change_request).command
     page_url = url_for("operations.asked_act", number=number)
@@ -265,6 +274,7 @@ def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
             outdated=result.outdated,
             asked=change_request,
             title=action_of(change_request),
+            # Without a command, the first line of the stored description (`says`) is the heading.
             heading=title_of(read, result.command, result.rows)
             if result.command
             else change_request.says.partition("\n")[0],
@@ -272,6 +282,7 @@ def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
             tables=tables,
             is_unchecked=result.is_unchecked,
             reason=getattr(result.command, "reason", ""),
+            # The form sends this back, so that only the differences that were shown can be approved.
             seen=fingerprint(result.rows),
             names=directory().names_then(read.session, {change_request.asked_by, change_request.answered_by or ""}),
             may_approve=may_approve_repair(read, change_request.asked_by),

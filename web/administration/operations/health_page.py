@@ -25,6 +25,7 @@ def health() -> str:
         now = read.now
     settings = composition().settings
     folder = settings.backup_dir
+    # `settings.settings` is the path of the settings file, if there is one.
     next_backup_at = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
     return render_template(
         "operations/health.html", signs=status, backup=last_good(folder), following=next_backup_at, now=now
@@ -36,6 +37,7 @@ def health() -> str:
 @background
 def watch() -> str:
     """Render the banner that warns that no worker is running, or nothing if one is. Pages poll this URL."""
+    # The user may currently be working in another of their positions (capacities).
     administrator = next(capacity for capacity in current_user.capacities if administers(capacity.groups))
     with reading() as read:
         silent, last_seen_at = silent_since(read.session, read.now)

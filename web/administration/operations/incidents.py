@@ -1,4 +1,7 @@
-"""Collects the data of the incidents page: open incidents, jobs being retried and the state of the workers."""
+"""Collects the data of the incidents page: open incidents, jobs being retried and the workers' state.
+
+An incident is a failure that stops part of a process instance until an administrator resolves it.
+"""
 
 from __future__ import annotations
 
@@ -33,6 +36,7 @@ class IncidentRow:
 
     incident: Incident
     instance: Instance | None
+    # the plan or other record that the instance is about
     subject: TaskSubject | None
     title: str  # the title of the plan, or else of the instance
     step: str
@@ -55,12 +59,13 @@ class RetriedJobRow:
 
 @dataclass(frozen=True, slots=True)
 class WorkerSummary:
-    """The state of the workers and their job queue. `last_sign` is the time of the latest heartbeat."""
+    """The state of the workers and their job queue."""
 
     last_sign: dt.datetime | None
     workers: int  # the number of workers with a recent heartbeat
     due: int  # jobs that should have run by now
     next_due: dt.datetime | None
+    # whether no worker is alive
     is_silent: bool
 
 
@@ -73,6 +78,7 @@ class IncidentsPage:
     pagination: CursorPage
     retried: Sequence[RetriedJobRow]
     engine: WorkerSummary
+    # work that has no incident, but that nobody can advance
     stranded: Stranded
 
 

@@ -33,6 +33,7 @@ class AuditRun(Base):
     started_at: Mapped[Moment]
     seen_at: Mapped[Moment]  # when it was last updated
     ended_at: Mapped[Moment | None]
+    # the verification's progress, out of `total`
     done: Mapped[int] = mapped_column(BIG)
     total: Mapped[int] = mapped_column(BIG)
     result: Mapped[Txt]  # JSON; empty until the verification ends, and if it was interrupted

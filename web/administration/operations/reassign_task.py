@@ -27,16 +27,15 @@ from workflows.processes.deploy_rules.required_steps import lawful_steps
 
 @dataclass(frozen=True, slots=True)
 class ReassignmentPage:
-    """The task to reassign and the administrator's choices.
-
-    `own` holds the titles of the step's own positions, if they exist in the organisation.
-    """
+    """The task to reassign and the administrator's choices."""
 
     run: Instance
     title: str
     task: UnattendedTask | None
+    # empty if the step's positions do not exist in the organisation
     own: str
     is_reserved: bool  # a body's decision or a legally required step, which administrators cannot reassign
+    # The search fields for the new position and person.
     position: Lookup
     person: Lookup
     reason: str
@@ -68,6 +67,7 @@ def give(instance_id: str) -> tuple[str, int] | Response:
             if not position:
                 return render_template("operations/give.html", page=page), 422
     if (task := page.task) is None:
+        # "due" is the flash style for warnings.
         flash(_("No task needs this any more. Nothing was changed."), "due")
     else:
         transact(lambda uow: _reassign(uow, task.task_id, position, page))
@@ -80,6 +80,7 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
     form_data = request.form.to_dict(flat=False)
     tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
     task_id = request.args.get("task")
+    # A task can be reassigned only if it is for named people, or if its position does not exist.
     task = next(
         (
             candidate
@@ -114,6 +115,7 @@ def _validate(read: Reading, page: ReassignmentPage) -> tuple[ReassignmentPage, 
         held_positions = [
             capacity.position for capacity in capacities_of(read.session, page.person.chosen.code, read.now)
         ]
+        # By default, prefer one of the person's positions that can have tasks.
         position = position or min(held_positions, key=lambda code: split_group(code)[0] in WITHOUT_TASKS, default="")
         if position not in held_positions:
             message = _("This person is in no position, or not in the chosen one. Choose another.")
@@ -127,6 +129,7 @@ def _validate(read: Reading, page: ReassignmentPage) -> tuple[ReassignmentPage, 
 
 
 def _reassign(uow: UnitOfWork, task_id: str, position: str, page: ReassignmentPage) -> None:
+    """Give the task to the chosen position and person. Without a position, only release it from its assignee."""
     task = uow.tasks.offer(task_id, [position], reason=page.reason) if position else uow.tasks.hold(task_id)
     if position and page.person.chosen is not None:
         uow.tasks.assign(task_id, page.person.chosen.code, reason=page.reason)

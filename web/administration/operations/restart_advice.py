@@ -37,6 +37,7 @@ def how_to_start_web_server(settings: Settings) -> LazyString:
 
 
 def _manual_start_advice(own_file: Path, command: str) -> LazyString:
+    """Return the command for an installation that has its own settings file."""
     return _l(
         "On the server, start it with “%(command)s”.", command=shlex.join([*installation_command(own_file), command])
     )

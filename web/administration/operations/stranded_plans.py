@@ -1,4 +1,8 @@
-"""Describes the plans that nobody can advance and the tasks that nobody can do, with reasons and remedies."""
+"""Describes the plans that nobody can advance and the tasks that nobody can do, with reasons and remedies.
+
+The incidents page lists them. A task's `groups` are the positions (role@unit) that may do it. A vacancy is remedied by
+an appointment or by an acting order, which lets a substitute work in the position.
+"""
 
 from __future__ import annotations
 
@@ -239,6 +243,7 @@ def _stranded_plan_row(
             pending_step.title, page_url, pending_step.since, reason, _("View and repair"), page_url, posts=False
         )
     reason = _("The plan was handed in, and no committee is reviewing it.")
+    # The intake collects submitted plans for the national review.
     remedy_url = url_for("cycles.open_intake", code=pending_step.cycle)
     return StrandedPlanRow(
         pending_step.title, page_url, pending_step.since, reason, str(_("Open the intake now")), remedy_url, posts=True

@@ -1,4 +1,9 @@
-"""Views for listing, inspecting, repairing, retrying and closing incidents."""
+"""Views for listing, inspecting, repairing, retrying and closing incidents.
+
+An incident is a failure that stops part of a process instance. A repair sets one of the instance's variables, or one
+entry within it. The form's hidden field `seen` is a hash of the variables that the page showed. The flash categories
+"done" and "late" are the styles for success and error.
+"""
 
 from __future__ import annotations
 

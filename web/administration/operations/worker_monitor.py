@@ -67,5 +67,5 @@ class WorkerMonitor:
 
 def monitored_workers(session: Session, now: dt.datetime) -> Sequence[MonitoredWorker]:
     """Return the workers as the current application's monitor sees them, the most recent heartbeat first."""
-    watch: WorkerMonitor = current_app.extensions.setdefault(_EXTENSION, WorkerMonitor())
-    return watch.look(session, now)
+    monitor: WorkerMonitor = current_app.extensions.setdefault(_EXTENSION, WorkerMonitor())
+    return monitor.look(session, now)

@@ -32,7 +32,7 @@ class Backlog:
 
 @dataclass(frozen=True, slots=True)
 class SystemHealth:
-    """A snapshot of the workers and their queues, without personal data. `stuck` counts the open incidents."""
+    """A snapshot of the workers and their queues, without personal data."""
 
     now: dt.datetime
     workers: Sequence[MonitoredWorker]
@@ -40,6 +40,7 @@ class SystemHealth:
     reminders: Backlog
     deliveries: Backlog
     stuck: int
+    # notifications whose sending was abandoned
     dead_deliveries: int
 
     @property

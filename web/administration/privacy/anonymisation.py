@@ -83,12 +83,12 @@ class AnonymisationPreview:
     @property
     def rows_to_anonymise(self) -> list[AffectedRows]:
         """The rows that would be erased, deleted or have the name replaced."""
-        return [share for share in self.shares if share.treatment is not Treatment.BY_LAW]
+        return [affected for affected in self.shares if affected.treatment is not Treatment.BY_LAW]
 
     @property
     def stays(self) -> list[AffectedRows]:
         """The rows that the law requires to be kept. Their person ID does not reveal who the person was."""
-        return [share for share in self.shares if share.treatment is Treatment.BY_LAW]
+        return [affected for affected in self.shares if affected.treatment is Treatment.BY_LAW]
 
     @property
     def is_possible(self) -> bool:
@@ -112,14 +112,18 @@ def preview(read: UnitOfWork, subject: DataSubject) -> AnonymisationPreview:
     if subject.id:
         positions = sorted({capacity.position for capacity in capacities_of(session, subject.id, read.now)})
         tasks = len(read.tasks.find(TaskFilter(assignee=subject.id), limit=_MAX_COUNTED_TASKS))
-    shares = [
+    affected_rows = [
         AffectedRows(name, count, description.treatment)
         for description in PERSONAL
         for name, count in _count_affected_rows(session, description, subject).items()
     ]
     # In the change log, names are replaced when it is read.
-    shares.append(AffectedRows("content_change", count_entries_showing(session, subject.names), Treatment.REPLACED))
-    return AnonymisationPreview(subject, tuple(share for share in shares if share.rows), tuple(positions), tasks)
+    affected_rows.append(
+        AffectedRows("content_change", count_entries_showing(session, subject.names), Treatment.REPLACED)
+    )
+    return AnonymisationPreview(
+        subject, tuple(affected for affected in affected_rows if affected.rows), tuple(positions), tasks
+    )
 
 
 def anonymise(
@@ -156,19 +160,21 @@ def anonymise(
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
         remove_name(uow.session, name)
     _erase_account(uow.session, subject, uow)
+    # The engine has already handled its own tables (bpm_*) above.
     for description in PERSONAL:
         if description.treatment in (Treatment.REPLACED, Treatment.ERASED) and not description.table.startswith("bpm_"):
             _replace_names(uow.session, description, subject, reference)
         elif description.treatment is Treatment.DELETED:
             _delete_rows(uow.session, description, subject, reference)
     erase_from_requests(uow, subject, reference)
+    # Published plan books may contain the name.
     recall_public_books(uow.session)
     for name in subject.names:
         note_erasure(uow.session, name, reference, now=uow.now)
     if subject.id:
         erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
-    counts = {share.table: share.rows for share in impact.rows_to_anonymise}
+    counts = {affected.table: affected.rows for affected in impact.rows_to_anonymise}
     record_privacy_action(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
     return AnonymisationResult(reference, counts)
 
@@ -192,6 +198,7 @@ def record_privacy_action(
 
 
 def _count_affected_rows(session: Session, description: TableDescription, subject: DataSubject) -> dict[str, int]:
+    """Count the rows of one table that belong to the person or mention them, except those already erased."""
     mentions_name = rows.mentions(session, description, subject)
     if description.treatment in (Treatment.REPLACED, Treatment.ATTESTED):
         # The person ID reveals nothing, so it stays.

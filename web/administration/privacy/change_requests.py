@@ -24,6 +24,7 @@ def erase_from_requests(uow: UnitOfWork, subject: DataSubject, reference: str) -
     Their name must already have been replaced by `reference`.
     """
     markers = [reference, f'"{subject.id}"'] if subject.id else [reference]
+    # `says` is the request's stored description.
     columns = (ChangeRequest.payload, ChangeRequest.differences, ChangeRequest.says)
     query = select(ChangeRequest).where(
         ChangeRequest.act.in_({*HEAD_ACTIONS, "account_access"}),

@@ -39,6 +39,7 @@ def export(
         progress: Receives the number of tables exported and their total.
     """
     header = {"form": EXPORT_FORMAT, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
+    # Cut off the header's closing brace, so that the tables can follow in the same object.
     yield json.dumps(header, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
     has_output = False
     for done, description in enumerate(PERSONAL, 1):

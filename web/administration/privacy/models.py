@@ -20,9 +20,11 @@ class PrivacyAction(Base):
 
     id: Mapped[int] = mapped_column(BIG, primary_key=True)
     at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
-    kind: Mapped[str] = mapped_column(String(20))  # export, anonymise, sweep_reads
+    # export, anonymise, or sweep_reads (a purge of the file access log)
+    kind: Mapped[str] = mapped_column(String(20))
     person_id: Mapped[str] = mapped_column(String(64))  # empty for a purge
     actor: Mapped[str] = mapped_column(String(64))
+    # the position in which the actor worked
     capacity: Mapped[str] = mapped_column(String(100))
     reason: Mapped[str] = mapped_column(Text())
     counts: Mapped[str] = mapped_column(Text())  # JSON: table → rows

@@ -50,7 +50,7 @@ class DataSubject:
 
 
 def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) -> DataSubject:
-    """Return a person with their registered name, that name without a title, former names and those in `also`.
+    """Return a person with their registered name, that name without a title, former names and `other_names`.
 
     Raises:
         PersonUnknown: There is no person with this ID.
@@ -67,10 +67,10 @@ def named_subject(name: str, *, also: Sequence[str] = ()) -> DataSubject:
     return DataSubject("", name.strip(), _name_variants(name.strip(), also))
 
 
-def _name_variants(name: str, also: Sequence[str]) -> tuple[str, ...]:
+def _name_variants(name: str, other_names: Sequence[str]) -> tuple[str, ...]:
     if ERASED_ID.fullmatch(name):
         return ()
-    variants = {name, *(other.strip() for other in also)}
+    variants = {name, *(other.strip() for other in other_names)}
     for full_name in (name, _REMARK.sub("", name)):
         without_title = _TITLES.sub("", full_name).strip()
         if " " in without_title:  # A single word could be somebody else's name, or an ordinary word.

@@ -41,7 +41,7 @@ Progress = Callable[[int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class RetentionRule:
-    """A rule whose condition `over` selects the rows of a table that expired before the time `before`."""
+    """A rule that selects the rows of a table that expired before the time `before`."""
 
     table: str
     before: dt.datetime
@@ -150,6 +150,7 @@ def _ended_jobs(before: dt.datetime) -> RetentionRule:
 
 
 def _books_of_drafts(before: dt.datetime) -> RetentionRule:
+    """Return the rule for the printable plan books that were generated from drafts."""
     columns = table("paper_book").c
     return RetentionRule("paper_book", before, and_(columns.of_draft, columns.changed_at < before))
 

@@ -1,4 +1,8 @@
-"""The names under which privacy reports list the rows of a table. Scripts rely on them, so they outlive a table."""
+"""The sections of privacy reports, which are the names under which they list a table's rows.
+
+A section is normally named after its table. Imports keep the names and fields of two former tables, because scripts
+that read the reports rely on them.
+"""
 
 from __future__ import annotations
 

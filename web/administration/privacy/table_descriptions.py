@@ -32,7 +32,7 @@ class Treatment(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class TableDescription:
-    """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment (`treatment`)."""
+    """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment."""
 
     table: str
     why: str

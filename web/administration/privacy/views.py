@@ -44,7 +44,9 @@ class PrivacyForm:
     """The input of the form for exporting or anonymising a person, with its validation errors."""
 
     reason: str = ""
+    # other spellings of the person's name, one per line
     also: str = ""
+    # whether the administrator has confirmed the anonymisation
     sure: bool = False
     errors: dict[str, str] = field(default_factory=dict)
 
@@ -165,6 +167,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
         with reading() as read:
             subject = find_subject(read.session, person_id, also=form.names)
             context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "wish": form}
+            # The confirmation page sends the same form again, with `sure` added.
             return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
     if proceeds:
         try:

@@ -1,4 +1,7 @@
-"""The pages and the form that list, request and revoke service accounts. Each token is shown once."""
+"""The pages that list, request and revoke service accounts, with which other systems use the API.
+
+Each account's token is shown only once.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +49,7 @@ from workflows.organization.structure.installation_scope import served_unit_code
 PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
 
+# Register how the approval page shows a request for an account and its values.
 presents(commands.AddServiceAccount, subject=lambda _read, command: command.name)
 value_kind("service_field", lambda _read, field: labels.FIELDS[field])
 value_kind("service_scope", lambda _read, scope: labels.scope_label(scope))
@@ -55,6 +59,7 @@ value_kind("service_unit", labels.unit_label)
 class AccountForm(Form):
     """Requests a service account. The optional lists start collapsed."""
 
+    # the prefix of the inputs' names in the HTML form
     name_prefix = "v:"
 
     name = Text(FIELDS["name"], limit=MAX_TEXT)
@@ -118,8 +123,10 @@ def index() -> str:
             )
             for account in accounts
         ]
-        is_served = settings.api or settings.demo
-        return render_template("service_accounts/index.html", rows=rows, page=page, words=labels, is_served=is_served)
+        is_api_enabled = settings.api or settings.demo
+        return render_template(
+            "service_accounts/index.html", rows=rows, page=page, words=labels, is_served=is_api_enabled
+        )
 
 
 @blueprint.get("/new")
@@ -163,5 +170,6 @@ def revoke(service_id: int) -> ResponseReturnValue:
 
 
 def _redirect_to_list(message: str, tone: str) -> ResponseReturnValue:
+    """Flash a message and return to the list. The tone is "done" for success or "due" for a warning."""
     flash(message, tone)
     return redirect(url_for("service_accounts.index"), code=303)

@@ -1,4 +1,8 @@
-"""The API's operations for budget years, and for their projects with amounts and progress."""
+"""The API's operations for budget years, and for their projects with amounts and progress.
+
+Amounts are in satang (1/100 baht). They come from the unit's own ledger of statements, such as the budget bill and act,
+or from the national reports of the Comptroller General. Fields that end in `_be` are Buddhist Era years.
+"""
 
 from __future__ import annotations
 
@@ -170,30 +174,30 @@ def get_budget_year(_query: Json, year_id: int) -> object:
     with reading() as read:
         session = read.session
         year = readable_year(session, year_id, access, whole=False)
-        position = load_year_position(session, year_id)
+        balances = load_year_position(session, year_id)
         comptroller_money = None
-        money = breakdown_of(position)
+        money = breakdown_of(balances)
         if is_whole := access.may_read(year.unit):
             comptroller_money = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
         else:
             owned_ids = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
             total = sum_positions(
-                amounts for project_id, amounts in position.projects.items() if project_id in owned_ids
+                amounts for project_id, amounts in balances.projects.items() if project_id in owned_ids
             )
-            money = breakdown_of(position, total)
+            money = breakdown_of(balances, total)
             days = {
-                day for project_id, day in spending_dates(session, year_id, position).items() if project_id in owned_ids
+                day for project_id, day in spending_dates(session, year_id, balances).items() if project_id in owned_ids
             }
-            position = replace(position, total=total, spending_days=sorted(days))
-        ledger_money = own_money(position)
+            balances = replace(balances, total=total, spending_days=sorted(days))
+        ledger_money = own_money(balances)
         sources = filter(None, (comptroller_money, ledger_money))
         leading = max(sources, key=lambda source: (source.paid is not None, source.as_of), default=None)
         return Extended(
             _with_both_eras(year),
             whole_unit=is_whole,
-            satang=Extended(position.total, uncommitted=money.uncommitted),
+            satang=Extended(balances.total, uncommitted=money.uncommitted),
             breakdown=money,
-            spending_as_of=min(position.spending_days, default=None),
+            spending_as_of=min(balances.spending_days, default=None),
             comptroller_general=Extended(comptroller_money, satang=comptroller_money) if comptroller_money else None,
             leading_source="ledger" if leading is ledger_money else "comptroller_general",
         )
@@ -209,17 +213,17 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
         page = page_by_id(
             session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query
         )
-        position = load_year_position(session, year_id)
+        balances = load_year_position(session, year_id)
         statuses = reported_statuses(session, [year_id], day_of(read.now))
-        paid_on = spending_dates(session, year_id, position)
+        paid_on = spending_dates(session, year_id, balances)
         items = [
             Extended(
                 project,
-                satang=position.projects.get(project.id, BudgetPosition()),
-                breakdown=project_breakdown(position, project.id),
-                status=status_of(project, position, statuses.get(project.id)),
+                satang=balances.projects.get(project.id, BudgetPosition()),
+                breakdown=project_breakdown(balances, project.id),
+                status=status_of(project, balances, statuses.get(project.id)),
                 spending_as_of=paid_on.get(project.id),
-                accepts_progress=is_followed(project, position.projects.get(project.id)),
+                accepts_progress=is_followed(project, balances.projects.get(project.id)),
                 progress=statuses.get(project.id),
             )
             for project in page["items"]

@@ -1,4 +1,4 @@
-"""The data catalogue: measures, their series and their current values."""
+"""The API's operations for the data catalogue, which holds the statistics of a province or cluster."""
 
 from __future__ import annotations
 
@@ -97,6 +97,7 @@ def list_series(query: Json, measure_id: int) -> Json:
     """List a measure's series."""
     statement = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
     with reading() as read:
+        # Raises an error unless the account may read the measure.
         measure_of(read.session, caller(), measure_id)
         return page_by_id(read.session, statement, models.Series.id, query)
 
@@ -114,6 +115,7 @@ def list_values(query: Json, measure_id: int) -> Json:
         .order_by(models.SeriesValue.series_id, models.SeriesValue.period)
     )
     with reading() as read:
+        # Raises an error unless the account may read the measure.
         measure_of(read.session, caller(), measure_id)
         rows = read.session.execute(statement.offset(offset(query)).limit(query["limit"] + 1))
         return page_by_position([Extended(value, source=source or file) for value, source, file in rows], query)

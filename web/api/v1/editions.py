@@ -1,4 +1,8 @@
-"""Sealed editions with their projects and indicators, and the project search."""
+"""The API's operations for plan editions with their projects and indicators, and the project search.
+
+An edition is a numbered version of a plan. It is sealed when it is submitted, which makes it read-only, and its seal is
+broken if the stored content is damaged. Money is in satang (1/100 baht), and `year_be` is the Buddhist Era year.
+"""
 
 from __future__ import annotations
 
@@ -174,14 +178,20 @@ def get_edition(_query: Json, plan_id: int, number: int) -> object:
 @operation(f"{_EDITION}/projects", page_of(Project), query=Paging)
 def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     """List an edition's projects. The plan's read log records the request."""
-    sealed = _read_content(plan_id, number, query)
-    content = from_file(sealed)
-    unread = unread_in_file(sealed)
+    content_bytes = _read_content(plan_id, number, query)
+    content = from_file(content_bytes)
+    unreadable_amount_counts = unread_in_file(content_bytes)
     page = page_by_position(content.every(kinds.Project)[offset(query) :], query)
     items = []
     for project in page["items"]:
         activities = [_with_money(content, activity) for activity in content.parts(project.uid, kinds.Activity)]
-        items.append(Extended(_with_money(content, project), activities=activities, unread_amounts=unread[project.uid]))
+        items.append(
+            Extended(
+                _with_money(content, project),
+                activities=activities,
+                unread_amounts=unreadable_amount_counts[project.uid],
+            )
+        )
     return page | {"items": items}
 
 
@@ -232,7 +242,7 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
         raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
     try:
         with reading() as read:
-            sealed = bytes_of(read.session, file)
+            content_bytes = bytes_of(read.session, file)
     except SealBroken as error:
         report_broken_seal(file, caller().actor)
         raise ApiProblem(409, error.code, "This edition is damaged. Ask the operator to restore a backup.") from error
@@ -248,7 +258,7 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
                 now=uow.now,
             )
         )
-    return sealed
+    return content_bytes
 
 
 def _with_money(content: Content, content_object: Item[kinds.Body]) -> Extended:

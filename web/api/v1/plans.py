@@ -1,4 +1,7 @@
-"""Plans and their stages."""
+"""The API's operations for plans and their stages.
+
+A plan (`Document`) belongs to one province or cluster and one planning cycle. `fiscal_year_be` is in the Buddhist Era.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Drafts of values and progress, which a planner confirms."""
+"""The API's operations with which another system submits statistics and progress reports.
+
+A submission is stored as an approval request, and changes nothing until a planner confirms it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Reversible ASCII aliases for process and decision IDs that the SDKs reject, such as those with Thai vowel marks."""
+"""Reversible ASCII aliases for process and decision IDs that Camunda's client SDKs reject.
+
+IDs with Thai vowel marks are an example.
+"""
 
 from __future__ import annotations
 

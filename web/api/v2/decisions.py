@@ -1,4 +1,4 @@
-"""Evaluate deployed decisions."""
+"""The Camunda-compatible endpoint that evaluates deployed DMN decisions."""
 
 from __future__ import annotations
 

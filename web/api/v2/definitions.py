@@ -1,4 +1,7 @@
-"""Search process definitions, and read their diagrams. All units share them."""
+"""Camunda-compatible endpoints that search process definitions and return their diagrams.
+
+A tenant is an organisational unit. All units share the definitions.
+"""
 
 from __future__ import annotations
 

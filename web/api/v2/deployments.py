@@ -1,4 +1,4 @@
-"""Deploy diagrams, decisions and forms."""
+"""The Camunda-compatible endpoint that deploys diagrams, decisions and forms."""
 
 from __future__ import annotations
 
@@ -21,6 +21,7 @@ from web.api.v2.visibility import checked_tenant
 
 _MAX_FILES: Final = 100
 _UNUSED: Final = "No executable process uses {}. Send each form together with its diagram."
+# Each entry of the response has all of these fields, and only one of them is not null.
 _SLOTS: Final = ("processDefinition", "decisionDefinition", "decisionRequirements", "form", "resource")
 
 

@@ -1,4 +1,4 @@
-"""Search element instances: the steps that process instances have reached."""
+"""Camunda-compatible endpoints for element instances, the steps that process instances have reached."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ _TYPES: Final[dict[str, str]] = {
     "eventSubProcess": "EVENT_SUB_PROCESS",
     "multiInstanceBody": "MULTI_INSTANCE_BODY",
 }
+# Types that a filter may name, but that no record has.
 _OTHER_TYPES: Final = ("AD_HOC_SUB_PROCESS_INNER_INSTANCE", "PROCESS", "SEQUENCE_FLOW", "UNSPECIFIED")
 _FIELDS: Final = {
     **filters.PROCESS_FIELDS,

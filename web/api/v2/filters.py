@@ -32,9 +32,10 @@ _RANGES: Final = (*_OPERATORS, "$exists")
 
 @dataclass(frozen=True, slots=True)
 class SearchableField:
-    """A searchable field. `stored` returns the engine's values for a client's value, or raises `ValueError`."""
+    """A field that clients can filter by, with its `name` in the engine."""
 
     name: str
+    # Returns the engine's values for a client's value, or raises `ValueError`.
     stored: Callable[[object], Sequence[object]]
     operators: tuple[str, ...] = _MEMBERSHIP
     sortable: bool = True

@@ -49,6 +49,7 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
         raise _form_error(" ".join(errors[:_MAX_ERRORS]))
     outcome = str(bound.outcome.value) if bound.outcome else None
     values = {**undeclared, **bound.values}
+    # `words` holds the labels of the chosen answers.
     uow.tasks.complete(task.id, values, outcome=outcome, comment=bound.reason or action, words=bound.words)
 
 

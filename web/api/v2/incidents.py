@@ -1,4 +1,4 @@
-"""Search and resolve incidents."""
+"""Camunda-compatible endpoints that search and resolve incidents, the failures that stop an instance."""
 
 from __future__ import annotations
 
@@ -33,6 +33,7 @@ _TYPES: Final = {
     "unhandled_error": "UNHANDLED_ERROR_EVENT",
     "error_uncaught": "UNHANDLED_ERROR_EVENT",
 }
+# Types that a filter may name, although no error code above maps to them.
 _OTHER_TYPES: Final = (
     "AD_HOC_SUB_PROCESS_NO_RETRIES",
     "EXECUTION_LISTENER_NO_RETRIES",

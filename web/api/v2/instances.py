@@ -1,4 +1,4 @@
-"""Start, read, search and cancel process instances."""
+"""Camunda-compatible endpoints that start, read, search and cancel process instances."""
 
 from __future__ import annotations
 

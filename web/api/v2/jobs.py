@@ -1,4 +1,8 @@
-"""Activates external jobs and takes their results. Clients send no worker name, so the account owns the lease."""
+"""Camunda-compatible endpoints with which external workers lease jobs and report their results.
+
+Clients send no worker name with a result, so the service account owns the lease. A tenant is an organisational unit.
+The statutory processes are the shipped planning processes, whose variables are protected.
+"""
 
 from __future__ import annotations
 

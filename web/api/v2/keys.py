@@ -1,4 +1,7 @@
-"""Keys: decimal strings of at most 63 bits. Row IDs overlap between tables, so the lowest four bits hold the kind."""
+"""Converts between row IDs and the keys of the Camunda-compatible API.
+
+A key is a decimal string of at most 63 bits. Row IDs overlap between tables, so the lowest four bits hold the kind.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Publish and correlate messages, and broadcast signals."""
+"""Camunda-compatible endpoints that publish and correlate messages, and broadcast signals.
+
+A tenant is an organisational unit, such as a province.
+"""
 
 from __future__ import annotations
 

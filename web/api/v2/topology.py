@@ -1,4 +1,4 @@
-"""Describes the server to clients, and answers the paths that are not implemented."""
+"""Describes the server to Camunda clients, and answers the paths that are not implemented."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Search, assign and complete user tasks, and read their forms."""
+"""Camunda-compatible endpoints that search, assign and complete user tasks, and read their forms."""
 
 from __future__ import annotations
 

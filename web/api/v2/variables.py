@@ -1,4 +1,4 @@
-"""Read and set the process-level variables of an instance."""
+"""Camunda-compatible endpoints that read and set the process-level variables of an instance."""
 
 from __future__ import annotations
 
@@ -105,6 +105,7 @@ def _load_variables(conditions: list[Condition]) -> list[dict[str, Any]]:
         for condition in conditions
     ):
         raise invalid("`filter.processInstanceKey` is required and must be one key.")
+    # A key of another kind was converted to the ID 0.
     if any(condition.field == "id" and 0 in condition.values for condition in conditions):
         raise invalid("`filter.scopeKey` must be a process instance key. Local variables cannot be searched.")
     with reading() as read:

@@ -1,4 +1,8 @@
-"""Limits each request to the units and processes of its service account."""
+"""Limits each request to the units and processes of its service account.
+
+A unit is an area or office, which the API calls a tenant. The statutory processes are the planning processes that ship
+with the product, and their data is hidden from this API.
+"""
 
 from __future__ import annotations
 

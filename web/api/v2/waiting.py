@@ -22,7 +22,9 @@ from web.core.runtime.cpu_slots import ABANDONED, WAITING
 T = TypeVar("T")
 DEFAULT_WAIT_MS: Final = 10_000
 MAX_WAIT_MS: Final = 60_000
+# seconds that a surplus poll, which exceeds the quota `POLLS`, may wait
 SURPLUS_PAUSE: Final = 0.5
+# seconds between the watcher's database reads
 INTERVAL: Final = 0.25
 EXTENSION: Final = "saanphaen_watcher"
 

@@ -57,7 +57,7 @@ class Side:
         return fmean(self.answers)
 
     def work(self, clients: Sequence[Client], count: int, *, counts: bool = True) -> None:
-        """Have all clients concurrently complete `count` tasks each. If `counts` is false, this is only a warm-up."""
+        """Have all clients concurrently complete `count` tasks each. Without `is_measured`, this is a warm-up."""
         with ThreadPoolExecutor(len(clients)) as pool:
             started = time.perf_counter()
             cpu_before = self.server.cpu()
@@ -72,7 +72,7 @@ class Side:
 
 
 def take_turns(sides: Sequence[Side], *, slice_of: int, warm_up: int) -> None:
-    """Complete all steps of all applications, alternating between them after every `slice_of` tasks per client."""
+    """Complete all steps of all applications, alternating after every `tasks_per_turn` tasks per client."""
     for step in range(len(sides[0].steps)):
         working = [(side, side.steps[step]()) for side in sides]
         for side, clients in working:
@@ -103,6 +103,7 @@ def complete(browser: Browser, task: str) -> None:
         NotServed: The server did not accept the form.
     """
     cookies = dict(browser.cookies)
+    # Form inputs have the prefix "v:", and "once" is the idempotency key.
     response = browser.post(f"/tasks/{task}/complete", {"v:comment": COMMENT, "v:approved": "1", "once": task})
     browser.cookies = cookies
     if response.status != HTTPStatus.SEE_OTHER:

@@ -2,6 +2,10 @@
 
 Requests go over HTTP to one process, as `saanphaen serve` runs it. Each row reports the 95th percentile. The row
 `content` is the slower of the two saves. The typical plan has 60 chapters, 150 projects and 450 activities.
+
+Carrying over copies last year's plan, sealing freezes a version of a plan, and a redline shows changed words. Each
+action is compared with a minimal baseline implementation. `run.size(full, quick)` picks the value for a full or a quick
+run.
 """
 
 from __future__ import annotations
@@ -74,17 +78,24 @@ class _Timings:
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Fill a database, serve it, and time each action alternately with its baseline."""
-    usual, few, many, most, nation = run.size((150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20))
+    # Each size is a number of projects.
+    typical_size, small_size, large_size, largest_size, national_size = run.size(
+        (150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20)
+    )
     content = partial(plans.objects, chapters=run.size(60, 1))
     with run.database() as url, ExitStack() as stack:
         engine = stack.enter_context(closing(open_engine(url)))
         office = ContentOffice(engine)
-        last_year = office.plan(content(usual))
+        last_year = office.plan(content(typical_size))
         office.announce(last_year)
-        office.add_national_projects([code for code in provinces() if code != plans.UNIT][: run.size(None, 2)], nation)
-        plans_by_size = {_FEW: office.plan(content(few)), _MANY: office.plan(content(many))}
+        office.add_national_projects(
+            [code for code in provinces() if code != plans.UNIT][: run.size(None, 2)], national_size
+        )
+        plans_by_size = {_FEW: office.plan(content(small_size)), _MANY: office.plan(content(large_size))}
         edited_plan, largest = (
-            plans_by_size.values() if run.quick else (office.plan(content(size)) for size in (usual, most))
+            plans_by_size.values()
+            if run.quick
+            else (office.plan(content(size)) for size in (typical_size, largest_size))
         )
         run_maintenance(url)
         baseline = stack.enter_context(closing(ContentBaseline(url)))
@@ -94,23 +105,23 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         planner = ContentEditor(browsers["planner"])
         _measure_opening(run, timings, baseline, planner, plans_by_size)
         _measure_saving(run, timings, baseline, planner, edited_plan)
-        _measure_saving_table(run, timings, baseline, planner, office.plan(content(usual)))
+        _measure_saving_table(run, timings, baseline, planner, office.plan(content(typical_size)))
         _measure_similar_names(run, timings, baseline, planner, largest)
         _measure_similar_names(run, timings, baseline, ContentEditor(browsers["ministry"]), None)
         baseline.seal(last_year)
         # Sealing runs in this process, so it does not use the server's CPU clock.
         timings.product["seal"] = Timings()
         for _ in range(run.size(20, 1)):
-            unread = office.plan(content(usual))
+            uncached_plan = office.plan(content(typical_size))
             plan = office.plan(later=5)
             timings.take("carry-over", partial(planner.begin, plan), partial(baseline.copy, last_year, plan))
-            office.revise(plan, usual)
+            office.revise(plan, typical_size)
             timings.take("seal", partial(office.seal, plan), partial(baseline.seal, plan))
-            office.announce(unread)  # the same content, in a file that the server has not cached
+            office.announce(uncached_plan)  # the same content, in a file that the server has not cached
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
             baseline_action = partial(baseline.compare, last_year, plan)
             timings.take("summary", partial(planner.open, f"{page}/summary", REVISED), baseline_action)
-            office.revise(plan, usual, first=1)
+            office.revise(plan, typical_size, first=1)
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
             timings.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), baseline_action)

@@ -1,4 +1,8 @@
-"""Benchmarks uncached computations on plan content: findings, similar projects, duplicates, forms and the book."""
+"""Benchmarks uncached computations on plan content: findings, similar projects, duplicates and PDFs.
+
+Findings are the results of the automatic checks, and the book is the whole plan as one document. Each computation is
+compared with a minimal baseline. `run.size(full, quick)` picks the value for a full or a quick run.
+"""
 
 from __future__ import annotations
 
@@ -41,6 +45,7 @@ _IMPRINT: Final = Imprint(
     code="ab12",
     address="https://plans.example/check/ab12",
 )
+# Typst templates that print the same text without its layout.
 _BASELINE_FORMS_TEMPLATE: Final = """#let forms = json(bytes(sys.inputs.forms))
 #set text(font: forms.fonts, size: 8pt, lang: "th")
 #for sheet in forms.sheets { for one in sheet.tables { for row in one.rows { par(row.map(c => c.text).join(" ")) } } }
@@ -58,17 +63,17 @@ _BASELINE_BOOK_TEMPLATE: Final = """#let forms = json(bytes(sys.inputs.forms))
 
 def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure each computation alternately with its baseline."""
-    few, many, printed = run.size((2_000, 10_000, 500), (20, 40, 2))
-    items = list(objects(few, chapters=0))
+    small_size, large_size, printed_size = run.size((2_000, 10_000, 500), (20, 40, 2))
+    items = list(objects(small_size, chapters=0))
     file = _file(items)
     yield from _measure_rows(
         run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5
     )
-    for name, sample, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
+    for name, sample, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(large_size, chapters=0)), 1)):
         yield from _measure_rows(
             run, name, partial(_count_similar_pairs, sample), partial(_count_distinct_projects, sample), rounds
         )
-    file = _file(list(objects(printed, chapters=0)))
+    file = _file(list(objects(printed_size, chapters=0)))
     yield from _measure_rows(
         run,
         "pdf",

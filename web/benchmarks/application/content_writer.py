@@ -21,8 +21,11 @@ from workflows.plans.content.objects.codec import dumps, plain
 class ContentEditor:
     """A simulated user of the content pages.
 
-    A method that returns an `TimedAction` has already opened the page and prepared the input. The returned function
+    A method that returns a `TimedAction` has already opened the page and prepared the input. The returned function
     sends the request that the user waits for, so that only this request is timed.
+
+    Each save includes `base`, the values that the form started with, so that the server can merge concurrent edits. An
+    empty `clashes` in the response means that there was no conflict.
     """
 
     def __init__(self, browser: Browser) -> None:
@@ -39,7 +42,10 @@ class ContentEditor:
         self.open(response.location, "data-unseen")
 
     def fix_all(self, plan: str, cause: str, column: str, value: str) -> TimedAction:
-        """Enter one value for all findings of a cause. The returned action saves it and opens the remaining causes."""
+        """Enter one value to fix all problems (findings) that the plan's checks report for one cause.
+
+        The returned action saves the value and opens the remaining causes.
+        """
         import lxml.html
 
         path = f"/plans/{plan}/findings/fix?cause={cause}"

@@ -1,6 +1,7 @@
-"""An office's task with a grid of 60 series and 25 months: opening it, saving its draft and sending it.
+"""Benchmarks opening, saving and sending a task with a grid of 60 data series and 25 months.
 
-Requests go over HTTP to one process, as `saanphaen serve` runs it. Every cell is filled in.
+Requests go over HTTP to one process, as `saanphaen serve` runs it. Every cell is filled in. `run.size(full, quick)`
+picks the value for a full or a quick run.
 """
 
 from __future__ import annotations
@@ -49,6 +50,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             def fields() -> dict[str, str]:
                 version = next(versions)
                 cells = {name: f"{1_000 + index + version:,}" for index, name in enumerate(names)}
+                # The inputs of a task's form have the prefix "v:".
                 return cells | {"v:source": "ทะเบียนของหน่วยงาน", "draft_version": str(version)}
 
             saving = Timings()
@@ -64,6 +66,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 
 def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
+    """Record statistics that are overdue for an update, and return the planner and the resulting task's ID."""
     with closing(open_engine(url, clock=SystemClock())) as engine:
         with engine.unit_of_work() as uow:
             people = populate(uow.session.connection(), uow.now)

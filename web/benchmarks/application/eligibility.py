@@ -1,4 +1,7 @@
-"""Checks 2,000 distinct projects against the shipped eligibility and readiness tables, without cached results."""
+"""Benchmarks checking 2,000 projects against the decision tables for funding eligibility and readiness.
+
+`run.size(full, quick)` picks the value for a full or a quick run.
+"""
 
 from __future__ import annotations
 

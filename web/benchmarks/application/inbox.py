@@ -39,6 +39,7 @@ _SECOND_PAGE: Final = "second-page"
 
 
 EXTRA_STATISTICS: Final[dict[str, Callable[[Timings], float]]] = {
+    # the 10th percentile, which approximates the time on an idle machine
     "/quiet": lambda times: times.quiet,
     "/cpu": lambda times: times.median_cpu,
 }
@@ -60,6 +61,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         for request in run.size(pages, pages[:1]):
             fetch_inbox_page(browsers[request.role], request.which, request.query)
         for request in order:
+            # "floor" is the baseline.
             sides = times.setdefault(request.row, {"product": Timings(clock=clock), "floor": Timings()})
             with run.profiled():
                 sides["product"].take(partial(fetch_inbox_page, browsers[request.role], request.which, request.query))

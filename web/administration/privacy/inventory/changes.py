@@ -1,4 +1,8 @@
-"""The personal data in the tables of approval requests, paper records, seals and test runs."""
+"""The personal data in the tables of approval requests, paper records, digital seals and test runs.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period. `BY_LAW` rows must be kept unchanged.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The personal data in the tables of the holiday calendar, deadlines and their analytics."""
+"""The personal data in the tables of the holiday calendar, deadlines and their analytics.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period. `BY_LAW` rows must be kept unchanged. In the stored
+names, a clock is a deadline, a ladder is an escalation policy and a rung is one of its levels.
+"""
 
 from __future__ import annotations
 

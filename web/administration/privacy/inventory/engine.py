@@ -1,4 +1,9 @@
-"""The personal data in the engine's tables (bpm_*)."""
+"""The personal data in the engine's tables (bpm_*).
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period. `ATTESTED` means that a later audit entry records the
+replacement of a name.
+"""
 
 from __future__ import annotations
 

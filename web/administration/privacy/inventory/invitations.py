@@ -1,4 +1,8 @@
-"""The personal data in the tables of invitations."""
+"""The personal data in the tables of invitations.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period.
+"""
 
 from __future__ import annotations
 

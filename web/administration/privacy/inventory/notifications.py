@@ -1,4 +1,8 @@
-"""The personal data in the tables of notifications (note_*, arrival_*)."""
+"""The personal data in the tables of notifications (note_*) and of new tasks to announce (arrival_*).
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The personal data in the tables of plans (plan_*), their content (content_*) and generated documents (paper_*)."""
+"""The personal data in the tables of plans (plan_*), their content (content_*) and documents (paper_*).
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period. `BY_LAW` rows must be kept unchanged.
+"""
 
 from __future__ import annotations
 

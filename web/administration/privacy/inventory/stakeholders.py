@@ -1,4 +1,8 @@
-"""The personal data in the stakeholder register."""
+"""The personal data in the register of stakeholders, the organisations that a province consults.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period.
+"""
 
 from __future__ import annotations
 

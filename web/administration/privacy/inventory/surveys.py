@@ -1,4 +1,8 @@
-"""The personal data in surveys. No reply refers to a person, so none can be found by name."""
+"""The personal data in surveys. No reply refers to a person, so none can be found by name.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""The personal data in the tables of the web application (web_*) and of imports."""
+"""The personal data in the tables of the web application (web_*) and of imports.
+
+The arguments of `table` are the name, what anonymisation does to the rows, the text columns as `kind:column,…` groups,
+and a tuple of purpose, legal basis, readers and retention period. `BY_LAW` rows must be kept unchanged. A column named
+`sealed` is encrypted.
+"""
 
 from __future__ import annotations
 
