@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from web.benchmarks.runner import BenchmarkOptions, BenchmarkRunner
 
 _GAUGE_WIDTH: Final = 10
+# A target ("bar" in the output) has a required level (`must`) and a desired one (`goal`). `short` meets neither.
 _VERDICT_LABELS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
 
 

@@ -35,7 +35,7 @@ _LIBRARY_VARIABLES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_F
 def read_settings(*, signs: bool = False) -> Settings:
     """Read the installation's settings. Environment variables override the settings file.
 
-    Set `signs` in commands that need the secret key.
+    Set `needs_secret_key` in commands that use the secret key.
 
     Raises:
         SettingsFileError: The file cannot be read or has an invalid line.
@@ -50,6 +50,7 @@ def _read_with_file(file: SettingsFile, *, signs: bool) -> Settings:
     for name, setting in file.settings.items():
         if name.startswith("PG") or name in _LIBRARY_VARIABLES:
             os.environ.setdefault(name, setting.value)
+    # Error messages use these to say where in the file a setting is.
     places = {name: file.place_of(name) for name in file.settings if name not in os.environ}
     return replace(Settings.from_env(add_file(os.environ, file), signs=signs, places=places), settings=file.path)
 

@@ -108,7 +108,7 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
 
 
 def _ensure_office_key(settings: Settings) -> None:
-    """Give each demo its own key, which is therefore not part of the snapshot."""
+    """Give each demo its own key for signing PDFs, which is therefore not part of the snapshot."""
     from engine import ProcessEngine
     from web.core.demo_clock import DemoClock
     from web.plans.seals.office_seal import office_seal
@@ -148,6 +148,7 @@ def _forget_earlier_demo(settings: Settings) -> None:
 
 
 def _load(settings: Settings, url: str) -> None:
+    """Generate the demo's records in a database unless it has them, and prepare its accounts and search index."""
     from engine import SystemClock
     from web.cli import demo_processes
     from web.core.demo_clock import DemoClock
@@ -240,7 +241,7 @@ def _run_services(settings: Settings, listener: socket.socket) -> None:
 
 
 def _merge_journal(settings: Settings) -> None:
-    """Leave a SQLite database as one file. Two processes that close it at once each leave that to the other."""
+    """Merge SQLite's write-ahead log into the database file. Two processes that close at once both skip this."""
     from web.core.config.databases import revision_at, sqlite_file
 
     if sqlite_file(settings.database_url) is not None:
@@ -260,6 +261,7 @@ def _environment(settings: Settings) -> dict[str, str]:
     from web.core.config.settings_file import VARIABLE
 
     return {
+        # An empty value keeps the child processes from reading a settings file.
         VARIABLE: "",
         "SAANPHAEN_DEMO": "1",
         "SAANPHAEN_DATABASE_URL": settings.database_url,

@@ -1,6 +1,6 @@
 """Reads workbooks with 1,000 and 10,000 rows of staff, projects and indicators.
 
-The baseline is openpyxl, which reads the cells of the same file without interpreting them.
+The baseline ("floor") is openpyxl, which reads the cells of the same file without interpreting them.
 """
 
 from __future__ import annotations
@@ -38,6 +38,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         small_times, large_times = (_time_reading(run, read, _workbook(rows(count))) for count in (few, many))
         yield run.row(f"{name}/{_FEW}", *small_times)
         yield run.row(name, *large_times)
+        # The time per row of the large file relative to the small one, for the product and the baseline.
         growth = [large / small * few / many for large, small in zip(large_times, small_times, strict=True)]
         yield run.row(f"{name}/{_MANY}-to-{_FEW}", growth[0], growth[1], "x")
 

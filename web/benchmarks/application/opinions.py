@@ -1,4 +1,7 @@
-"""Measures a consultation round with 5,000 opinions, and a planner's day with 300.
+"""Measures how fast planners can handle the public's comments (opinions) on a draft plan.
+
+One consultation round has 5,000 opinions, and another has the 300 of a planner's day. A campaign is a set of nearly
+identical opinions, and a held opinion awaits moderation.
 
 The large round covers the pages, one answer to 500 opinions, the size of the instance's state, and the check for
 unanswered opinions. Pages are requested over HTTP from one web process, as `saanphaen serve` runs it. `opinions` is the
@@ -42,6 +45,7 @@ from workflows.plans.documents.rendering.pdf import as_pdf
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.states import OpinionChannel
 
+# Query strings for the register: by submission method, unanswered, by project, without a topic, and held.
 _FILTERS: Final = (
     {"way": "paper"},
     {"sector": "civil", "disposition": "-"},
@@ -109,6 +113,7 @@ def _measure_moderation(run: BenchmarkRun, drafter: Drafter) -> Iterator[Measure
     """Measure the sorting and moderation pages, and then the withholding of a flood of spam."""
     for page in ("sort", "copies", "release", "held"):
         yield run.row(f"opinions/page/{page}", _measure_p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
+    # The moderation page shows all posts of one script as a single row, whose key selects them all.
     (burst_key,) = drafter.find_all("//*[@name='line']/@value")
     fields = {"line": burst_key, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
     times = Timings()
@@ -145,7 +150,7 @@ def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -
     hearings.do(key, "publish_answers", "publish")
     cycle, unit = key.split("/")
     with hearings.round_transaction(key) as (uow, round_):
-        forms = load_report_content(uow, round_)
+        report_content = load_report_content(uow, round_)
         first_answer = answer_row_index(uow.session, round_)[0][0]
     with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
         open_page = Drafter(browsers["planner"], key).open
@@ -157,7 +162,7 @@ def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -
         ]
         yield run.row("opinions/report", _measure_p95(run, actions))
     times = Timings()
-    times.take(partial(as_pdf, forms, DocumentStyle(), b"{}"))
+    times.take(partial(as_pdf, report_content, DocumentStyle(), b"{}"))
     yield run.row("opinions/report/pdf", times.p95)
 
 

@@ -1,4 +1,4 @@
-"""Simulates a planner who sorts and answers a round of opinions, and counts the actions needed.
+"""Simulates a planner who sorts and answers public comments (opinions), and counts the actions needed.
 
 Each link, checkbox, input and button counts as an action. Reading and thinking are not measured. Of every thirty
 opinions, 18 refer to a project, 6 belong to campaigns, 5 are selected one by one, and 1 gets an individual answer.
@@ -26,6 +26,7 @@ from workflows.plans.states import OpinionChannel
 CAMPAIGNS: Final = ("ห้องปลอดฝุ่น", "รถรับส่งนักเรียน")
 _THEMES: Final = ("สุนัขจรจัด", "สัญญาณโทรศัพท์", "ราคาลำไย", "หนี้นอกระบบ", "สนามเด็กเล่น")
 _INDIVIDUAL_TOPIC: Final = "เรื่องเฉพาะราย"
+# The themes of thirty opinions. An empty theme stands for an opinion about a project.
 _MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _INDIVIDUAL_TOPIC)
 
 
@@ -112,11 +113,13 @@ class Drafter:
         self.open(register)
         for campaign in CAMPAIGNS:
             self.open(register, q=campaign)
+            # `put` is the control that moves the selected opinions into a topic.
             self.send(".//*[@id='put']", all=self.find_all("//*[@id='all']/@value")[0], topic=campaign)
 
     def answer_all(self) -> None:
         """Sort and answer everything."""
         self.sort_in_bulk()
+        # The group "-" lists the opinions that have no topic yet.
         self.open(f"{self.desk}/register", group="-")
         while theme := next(filter(self._opinion_ids_containing, _THEMES), None):
             self.send(".//*[@id='put']", self._opinion_ids_containing(theme), topic=theme)

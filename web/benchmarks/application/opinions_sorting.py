@@ -70,6 +70,7 @@ def measure_classification(run: BenchmarkRun, hearings: Hearings, key: str) -> I
     times.take(lambda: Comparer(hearings.engine).compare(round_id))
     yield run.row("opinions/copies", times.p95)
     with hearings.round_transaction(key) as (uow, round_):
+        # Near copies share the same label in `alike`.
         query = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
         ids, texts, labels = zip(*uow.session.execute(query.order_by(Opinion.id)), strict=True)
         sorted_count = max(len(ids) // 50, len(_DEMANDS))
@@ -98,6 +99,7 @@ def add_held_spam(hearings: Hearings, key: str, count: int) -> None:
                 channel="site",
                 given_at=uow.now,
                 state=OpinionState.HELD,
+                # The posts lack a form token, and their common `burst` groups them for moderation.
                 held_for="no_form",
                 burst="script",
             )

@@ -2,7 +2,8 @@
 
 An administrator, who can find everybody, sends the searches over HTTP. Each row is the p95 for one kind of query: the
 start of a name, a full name, a position with its office, an office, a word that matches nearly everybody, and a word
-that matches nobody. `people` is the slowest row. The baseline has no word index and scans every name with LIKE.
+that matches nobody. `people` is the slowest row. The baseline ("floor") has no word index and scans every name with
+LIKE.
 """
 
 from __future__ import annotations
@@ -80,6 +81,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 
 def _search(browser: Browser, scope: str, kind: str) -> None:
+    """Send one search, and check that it finds people unless its kind is "nobody"."""
     response = browser.post("/people/search", {"among": scope, "text": _QUERIES[kind]})
     if response.status != HTTPStatus.OK or ('"code"' in response.text) == (kind == "nobody"):
         raise NotServed(

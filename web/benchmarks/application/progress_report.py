@@ -44,6 +44,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             for _ in range(run.size(40, 1)):
                 opening.take(lambda: text_of(browser.get(f"/tasks/{task}")))
                 listing.take(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))
+            # Report every project as unchanged. The inputs of task forms have the prefix `v:`.
             fields = {f"v:progress:{key}:answer": "same" for key in projects}
             sending.take(lambda: text_of(browser.post(f"/tasks/{task}/complete", fields), HTTPStatus.SEE_OTHER))
     yield run.row("progress-report", opening.p95)

@@ -70,6 +70,7 @@ def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) ->
     office = ContentOffice(engine)
     announced_plan, draft_plan = (office.plan(plans.objects(projects, chapters)) for _plan in range(2))
     office.announce(announced_plan)
+    # Freeze the draft as edition 1, which the consultation publishes.
     office.seal(draft_plan)
     with engine.unit_of_work() as uow:
         closes = uow.now + dt.timedelta(days=15)
@@ -92,6 +93,7 @@ def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) ->
     draft = f"{home}/{draft_plan.partition('/')[0]}/1/draft"
     topics = (f"{draft}?topic={key}" for key in (plans.uid(Kind.ISSUE, 0), plans.uid(Kind.SECTION, 0), "projects"))
     filtered_pages = (f"{draft}?about={plans.uid(Kind.PROJECT, 0)}", f"{draft}?q={quote('ฝาย')}")
+    # The form for submitting an opinion is at `/say`.
     opinion_form = filtered_pages[0].replace("/draft", "/say")
     return [
         home,

@@ -100,6 +100,7 @@ def measure_steady_traffic(run: BenchmarkRun, site: Site, *, seconds: int) -> It
         return code, 1000 * (time.perf_counter() - due)
 
     def send_all(first: int, began: float) -> list[tuple[str, float]]:
+        """Send one form each second as one sender. The first second's forms were used for the warm-up."""
         return [
             send(index, began + index / _POSTS_PER_SECOND - 1)
             for index in range(first + _POSTS_PER_SECOND, len(forms), _POSTS_PER_SECOND)

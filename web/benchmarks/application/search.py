@@ -4,7 +4,8 @@ The requests go over HTTP, from the same users as in the `inbox` benchmark. Each
 word in nearly every title, a province, a step, two words, a province or office with a step, part of a word, and a word
 with no match. `search` is the slowest row.
 
-The baseline has no word index and scans every title with LIKE, so a ratio below 1 shows the benefit of the index.
+The baseline ("floor") has no word index and scans every title with LIKE, so a ratio below 1 shows the benefit of the
+index.
 """
 
 from __future__ import annotations

@@ -56,6 +56,7 @@ def _measure_processes(run: BenchmarkRun, url: str, baseline_url: str) -> Iterat
         ("help", ("-m", "web.cli", "--help"), ("-c", "")),
         ("engine", ("-c", _OPEN, url), ("-c", _CONNECT, baseline_url)),
     ):
+        # "floor" is the key of the baseline.
         sides = {
             "product": _interpreter_starts(product_arguments, count),
             "floor": _interpreter_starts(baseline_arguments, count),

@@ -5,7 +5,8 @@ task, updates the instance's data by compare-and-swap, inserts the next task if 
 and commits. Completing one of many parallel tasks creates no task and writes one audit entry. A timer that fires does
 the same work with its own row in place of the task's.
 
-The baseline omits what the product adds: permission checks, the hash chain and the outbox.
+The baseline omits what the product adds: permission checks, the hash chain and the outbox. Its tables have the prefix
+`floor_`, and `floor_clock` holds deadlines. `BIG` and `MOMENT` stand for each database's ID and timestamp types.
 """
 
 from __future__ import annotations

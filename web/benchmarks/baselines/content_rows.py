@@ -1,6 +1,7 @@
 """The baseline for plan content, which reads, writes, copies and hashes the same rows in plain SQL.
 
-It does not interpret or validate the content.
+Benchmarks compare the product's speed with it. It does not interpret or validate the content, and its own tables have
+the prefix `floor_`. To seal a plan is to freeze its content as a read-only edition.
 """
 
 from __future__ import annotations

@@ -8,6 +8,7 @@ from typing import Final
 from web.benchmarks.baselines.approvals import TASK_NAMES
 from web.benchmarks.baselines.connections import BaselineConnection
 
+# `floor_` marks a baseline's tables. `BIG` and `MOMENT` stand for each database's ID and timestamp types.
 _TABLES: Final = """
 CREATE TABLE floor_instance (id BIG PRIMARY KEY, version INTEGER NOT NULL, state TEXT NOT NULL, data TEXT NOT NULL);
 CREATE TABLE floor_timer (

@@ -1,6 +1,8 @@
 """The baseline for escalations, which writes notifications and events as plain rows.
 
-It finds deadlines through an index on their next reminder time, and handles 200 in one transaction.
+It finds deadlines through an index on their next reminder time, and handles 200 in one transaction. `floor_clock` holds
+the deadlines, with `rung` as the next reminder's distance from the due date in days. `floor_line` holds the events,
+with the notified people in `told`.
 """
 
 from __future__ import annotations

@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from web.benchmarks.baselines.approvals import ApprovalBaseline
 
+# `bare_holding` says who holds which position. The tasks are in `floor_task`, a table of `ApprovalBaseline`.
 TABLES: Final = """
 CREATE TABLE bare_person (id TEXT PRIMARY KEY, name TEXT NOT NULL);
 CREATE TABLE bare_holding (person TEXT NOT NULL, position TEXT NOT NULL, PRIMARY KEY (person, position));
@@ -58,6 +59,7 @@ def create_app(url: str) -> Flask:
 
     @app.teardown_request
     def give_back(_error: BaseException | None) -> None:
+        """Return the request's connection to the pool."""
         if "rows" in g:
             idle_stores.append(g.pop("rows"))
 
@@ -85,6 +87,7 @@ def create_app(url: str) -> Flask:
         person = store.connection.execute(_SELECT_USER, (session.get("token", ""),)).fetchone()
         if person is None:
             abort(401)
+        # The inputs have the prefix `v:`, like those of the product's task forms.
         comment = request.form.get("v:comment", "").strip()
         if len(comment) > 200:  # noqa: PLR2004 - the form's limit
             abort(422)

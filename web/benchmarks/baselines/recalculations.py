@@ -1,4 +1,8 @@
-"""The baseline for recalculating due dates, which writes batches of rows with hash-chained audit entries."""
+"""The baseline for recalculating due dates, which writes batches of rows with hash-chained audit entries.
+
+`floor_run` holds process instances, each with the latest hash of its chain in `head`. `floor_line` holds audit entries
+and `floor_clock` deadlines.
+"""
 
 from __future__ import annotations
 

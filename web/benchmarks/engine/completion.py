@@ -52,7 +52,7 @@ def _measure_rounds(run: BenchmarkRun, process: str, *, deadlines: bool) -> list
 def summarise_rounds(
     run: BenchmarkRun, name: str, rounds: list[dict[str, Timings]], side: str = "product"
 ) -> Iterator[Measurement]:
-    """Yield the results of one side against the baseline. Each figure is the median of the rounds."""
+    """Yield the results of one side against the baseline ("floor"). Each figure is the median of the rounds."""
 
     def median_of_rounds(of: str, figure: Callable[[Timings], float]) -> float:
         return median(figure(round_times[of]) for round_times in rounds)

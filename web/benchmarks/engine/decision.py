@@ -65,6 +65,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     if product() != baseline():
         raise Undecided(f"{product()} is not {baseline()}")
     yield measure_call_rate(run, "decision", product, baseline, _CALLS_PER_SAMPLE)
+    # "floor" is the key of the baseline.
     sides: dict[str, Work] = {
         "product": iter([partial(read_decisions, {"bench.dmn": content}, Limits())] * run.size(30, 2)),
         "floor": iter([partial(etree.fromstring, content, _PARSER)] * run.size(30, 2)),

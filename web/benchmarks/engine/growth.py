@@ -29,7 +29,7 @@ _SLICE: Final = 8
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
-    """Advance instances to each age, then measure them alternately with their baselines."""
+    """Advance instances to each age, then measure them alternately with their baselines ("floor")."""
     ages = run.size(_AGES, _QUICK_AGES)
     with (
         run.database() as url,

@@ -22,6 +22,7 @@ from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import TimedAction, Timings, Work, alternate
 from web.benchmarks.workloads.automatic import ENGINE_DIALECT, SHAPES, SPIFFWORKFLOW_DIALECT, DiagramStructure
 
+# "floor" is the baseline's name. Its tables hold process instances (`run`) and audit entries (`line`).
 _TABLES = """
 CREATE TABLE floor_run (id BIG PRIMARY KEY, process TEXT NOT NULL, state TEXT NOT NULL, at MOMENT NOT NULL);
 CREATE TABLE floor_line (id BIG PRIMARY KEY, run_id INTEGER NOT NULL, kind TEXT NOT NULL, at MOMENT NOT NULL)

@@ -1,5 +1,8 @@
 """The `ladders` benchmark, which measures escalations when 5,000 of 100,000 deadlines need a reminder.
 
+In stored and reported names, a ladder is an escalation policy, a rung is one of its levels, a clock is a deadline and
+the floor is the baseline.
+
 The product runs `run_due` as the worker does. For each deadline in a batch, it reads the calendar, the escalation
 policy and the office's staff, and writes the notifications, an event and the next level. The baseline uses the same
 kind of index and writes the same rows for one fixed recipient, 200 deadlines per transaction.

@@ -31,7 +31,7 @@ _SEED: Final = 2571
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
-    """Measure instances with 76 and with 760 tasks, each against its baseline."""
+    """Measure instances with 76 and with 760 tasks, each against its baseline ("floor")."""
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,

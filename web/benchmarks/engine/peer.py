@@ -15,7 +15,7 @@ from web.benchmarks.timing import Timings, Work, alternate
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
-    """Measure plain SpiffWorkflow against the baseline."""
+    """Measure plain SpiffWorkflow ("peer") against the baseline ("floor")."""
     with (
         run.database(empty=True) as url,
         run.database(empty=True) as baseline_url,

@@ -49,6 +49,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     ):
         deadline_count = _create_deadlines(engine, url, waiting)
         baseline.fill(deadline_count)
+        # "floor" is the key of the baseline.
         times = {"product": Timings(), "floor": Timings()}
         times["floor"].take(baseline.move)
         with run.profiled():

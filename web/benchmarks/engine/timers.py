@@ -4,8 +4,8 @@ The product runs `run_due` as the worker does. It fetches due jobs in batches, a
 in a separate transaction. The baseline uses the same kind of index and writes the same rows: it updates the timer and
 the instance, and inserts a task and two audit entries.
 
-An idle poll queries the due jobs, the domain's scheduled jobs and the next due time. Its baseline is two SELECTs on the
-same number of rows.
+An idle poll queries the due jobs, the domain's scheduled jobs and the next due time. Its baseline ("floor") is two
+SELECTs on the same number of rows.
 """
 
 from __future__ import annotations

@@ -35,6 +35,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         content = build_chain_diagram(size)
         count = run.size(5_000 // size + 9, 2)
         copies = [content + b"\n" * number for number in range(count)]  # distinct bytes avoid the parse cache
+        # "floor" is the key of the baseline.
         sides: dict[str, Work] = {
             "product": (partial(_validate_diagram, copy) for copy in copies),
             "floor": iter([partial(etree.fromstring, content, _PARSER)] * count),

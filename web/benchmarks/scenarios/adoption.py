@@ -1,4 +1,7 @@
-"""Times the registration of plans and the recording of work done on paper, in a single-office installation."""
+"""Times the registration of plans and the recording of work done on paper, in a single-office installation.
+
+An office does both when it adopts the application, to enter the plans and decisions that it already has.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Measures jobs per second through `/v2`, and task pages with and without 60 open polls, on one server process."""
+"""Measures jobs per second through `/v2`, the API for external workers, on one server process.
+
+It also times the task pages with and without 60 open long-polling requests for jobs.
+"""
 
 from __future__ import annotations
 

@@ -23,6 +23,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         to_the_invitations(product, run.size(300, 10))
         desk = planner(product)
+        # The `door` page is the reception desk, which scans the link in each invitation.
         desk.get(f"{MEETING}/door")
         times = []
         with as_in_production(run, database):

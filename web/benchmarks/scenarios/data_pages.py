@@ -1,4 +1,7 @@
-"""Measures the data pages at 1.1 million values, and an import of 5,000 rows and 30 years."""
+"""Times the statistics pages at 1.1 million values, and an import of 5,000 rows and 30 years.
+
+A measure is a statistic, such as income, with values by area and year. Each province keeps a catalogue of them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Measures the heatmap and a draft's deadline impact on five years of plans of all 94 units."""
+"""Times the heatmap of slow steps, and the forecast of how a process draft affects deadlines.
+
+The database has five years of plans of all 94 units, which are the provinces and their clusters.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Fills a database with five years of plans for all 94 units, by copying the plans that the demo has really run."""
+"""Fills a database with five years of plans, by copying the plans that the demo has really run.
+
+Each of the 94 units (provinces and their clusters) gets a plan in each yearly planning cycle. `PROVINCES` and their
+cluster `NU1` are the demo's units. The tables `clock_*` hold task deadlines.
+"""
 
 from __future__ import annotations
 

@@ -81,6 +81,7 @@ def _create_budget_year(
     start = fiscal_month_end(year, 0)
     speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
     requested = {activity: activity.requested or 0 for activity in activities}
+    # Screening result Y1 means funded, and Y2 means kept in reserve.
     results = {
         activity.uid: (ScreeningOutcome.Y1 if activity in speeds else ScreeningOutcome.Y2, requested[activity])
         for activity in activities

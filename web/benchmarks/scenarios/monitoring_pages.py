@@ -33,6 +33,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         with product.engine.unit_of_work() as uow:
             recompute_signals(uow, [years["TH-52", year] for year in fiscal_years])
             for year in fiscal_years:
+                # Publish the year's figures on the public site.
                 release_year(uow, years["TH-52", year])
             year_id = years["TH-52", fiscal_years[-1]]
             project_id = uow.session.scalar(select(YearProject.id).filter_by(year_id=year_id).order_by(YearProject.id))

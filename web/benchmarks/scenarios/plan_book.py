@@ -1,4 +1,7 @@
-"""Measures the job that prints a 300-page book with 60 tables and 40 images, as a sealed PDF and as Word."""
+"""Measures the job that prints a plan as a digitally sealed PDF and as Word.
+
+The book has 300 pages, 60 tables and 40 images.
+"""
 
 from __future__ import annotations
 

@@ -58,7 +58,7 @@ class TimedTasks:
         return response
 
     def do(self, key: str, element: str, outcome: str = "", **answers: object) -> None:
-        """Open a task and complete it. The request "check" is answered with the confirmation page."""
+        """Open a task and complete it. A submission that returns a confirmation page is timed as "check"."""
         self._print()
         url = f"/tasks/{self._clerks.find(key, element).id}"
         self._clerks.do(key, element, outcome, **answers)

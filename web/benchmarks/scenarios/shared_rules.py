@@ -1,4 +1,4 @@
-"""Times two-person approval and masking."""
+"""Times the approval of a change by a second administrator, and the masking of personal data in texts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Measures the job that recomputes the warnings of 94 units and five years."""
+"""Measures the job that recomputes budget warnings ("signals") for 94 provinces and clusters over five years."""
 
 from __future__ import annotations
 

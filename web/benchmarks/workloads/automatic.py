@@ -18,7 +18,7 @@ _HEAD: Final = (
 
 @dataclass(frozen=True, slots=True)
 class Dialect:
-    """The XML templates for a script and for a multi-instance marker (`many`) in one engine's syntax."""
+    """The XML templates for a script and for a multi-instance marker in one engine's syntax."""
 
     script: str
     many: str
@@ -40,8 +40,8 @@ SPIFFWORKFLOW_DIALECT: Final = Dialect(
 class DiagramStructure:
     """The structure of a generated diagram.
 
-    It has `steps` tasks in sequence, unless one of the other sizes is set: `branches` of a fork, `many` instances of a
-    multi-instance task, or nested `calls`.
+    It has `steps` tasks in sequence, unless one of the other sizes is set: the `branches` of a fork, the number of
+    parallel instances of a multi-instance task, or nested `calls`.
     """
 
     name: str

@@ -89,6 +89,7 @@ def _write_plans(connection: Connection, scale: RecordCounts, now: dt.datetime) 
         (code, PlanLevel.PROVINCE, province.name_th, province.region, province.cluster)
         for code, province in provinces().items()
     ] + [(code, PlanLevel.CLUSTER, cluster.name_th, cluster.region, None) for code, cluster in clusters().items()]
+    # Division, rounded up.
     cycle_count = -(-scale.plans // len(planning_units))
     cycles = []
     units = []
@@ -201,7 +202,8 @@ def _create_helper_tables(
 ) -> None:
     """Create the temporary tables that the bulk statements join.
 
-    They list holders by position (`bench_chair`), steps by process and level, and plans by number.
+    `bench_chair` numbers the holders of each position, and `bench_position` counts them. `bench_element` numbers the
+    steps of each process and plan level, and `bench_kind` counts them. `bench_plan` numbers the plans.
     """
     for statement in (
         "CREATE TEMPORARY TABLE bench_position (position TEXT PRIMARY KEY, chairs INTEGER)",
@@ -241,6 +243,7 @@ def _create_helper_tables(
             for index, step in enumerate(steps)
         ],
     )
+    # A cluster's agencies are those of its leading province.
     leads = {province.cluster: code for code, province in provinces().items() if province.leads}
     province_by_unit = {code: code for code in provinces()} | leads
     region_by_unit = {code: province.region for code, province in provinces().items()}

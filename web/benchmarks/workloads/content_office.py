@@ -1,4 +1,7 @@
-"""Builds the data for the content benchmarks: one province's plans, and other provinces' sealed projects."""
+"""Builds the data for the content benchmarks: one province's plans, and other provinces' submitted projects.
+
+A plan is edited in its working copy. Sealing freezes that content as a read-only, numbered edition.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +48,7 @@ class ContentOffice:
             self.people: Mapping[str, list[str]] = populate(uow.session.connection(), uow.now)
 
     def plan(self, objects: Iterable[Item[Body]] = (), *, later: int = 0) -> str:
-        """Create a plan with the given content and return its key. `later` shifts its period by that many years."""
+        """Create a plan with the given content and return its key. `year_offset` shifts its period."""
         with self._engine.unit_of_work() as uow:
             (document,) = self._open(uow, [plans.UNIT], later)
             with writing(uow, document.plan_key) as working_copy:
@@ -121,12 +124,12 @@ class ContentOffice:
                 ]
                 uow.session.connection().execute(insert(SealedProject), rows)
 
-    def _open(self, uow: UnitOfWork, units: Sequence[str], later: int) -> list[Document]:
+    def _open(self, uow: UnitOfWork, units: Sequence[str], year_offset: int) -> list[Document]:
         new_cycle = cycles.NewCycle(
             fiscal_year=next(self._years),
             kind=CycleKind.NEW_PLAN,
-            plan_from=2571 + later,
-            plan_to=2575 + later,
+            plan_from=2571 + year_offset,
+            plan_to=2575 + year_offset,
             units=units_for_cycle(uow.session, units, uow.now),
         )
         cycle = cycles.create_cycle(uow.session, new_cycle, actor=SYSTEM, now=uow.now)

@@ -25,6 +25,7 @@ from workflows.plans.content.objects.values import Baseline, Block, Kind, Link, 
 from workflows.plans.content.storage.working_copy import uid_of
 
 UNIT: Final = "TH-52"
+# The plan's identity and years. Its key uses the Buddhist Era, in which 2571 is 2028.
 FRAME: Final = Frame(
     plan=f"FY2571-NEW/{UNIT}", unit=UNIT, level="province", first_year=2028, last_year=2032, fiscal_year=2028
 )

@@ -1,6 +1,9 @@
 """Builds the bulk SQL for the country data set.
 
-Each statement fills one table from the helper tables, with the same rows on both databases.
+Each statement fills one table, with the same rows on both databases. It reads the helper tables that `big_country`
+creates: `bench_plan` (plans), `bench_element` and `bench_kind` (the steps of each process, and their number), and
+`bench_chair` and `bench_position` (the holders of each position, and their number). In the SQL, a `run` is a process
+instance and a `clock` is a deadline.
 """
 
 from __future__ import annotations
@@ -61,6 +64,7 @@ def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     A fifth of them are overdue, and a tenth have no due date.
     """
     first = (scale.plans - scale.open_plans) * _PER_PLAN
+    # 34200 seconds after midnight UTC is 16:30 in Thailand.
     due = (
         f"CASE WHEN {sql.random(2, 'id', 10)} = 0 THEN NULL"
         f" ELSE {now} - {now} % {_DAY} + 34200 + ({sql.random(3, 'id', 50)} - 10) * {_DAY} END"
@@ -162,6 +166,7 @@ def insert_history(sql: BulkSql) -> str:
 
 def insert_notifications(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     """Return SQL that inserts the same number of notifications for everybody. One in twenty is unread."""
+    # The 2,109 generated people have the IDs p0000 to p2108.
     person = "'p' || substr('000' || (i % 2109), -4)"
     if sql.is_postgresql:
         person = "'p' || lpad((i % 2109)::text, 4, '0')"

@@ -1,4 +1,8 @@
-"""`saanphaen documents`: verify a sealed PDF, and manage the office key."""
+"""`saanphaen documents`: verify a sealed PDF, and manage the office key.
+
+The office seal is the installation's digital signature on a PDF, made with the office key. It carries a statement of
+who signed or issued the document, and in which position (`capacity`).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""`saanphaen documents key`: create, replace and withdraw the office key."""
+"""`saanphaen documents key`: create, replace and withdraw the office key.
+
+The installation uses this key to put its digital signature (the office seal) on PDFs.
+"""
 
 from __future__ import annotations
 

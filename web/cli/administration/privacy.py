@@ -147,6 +147,7 @@ def _subject_finder(person: str, also: tuple[str, ...], *, named: bool) -> Calla
 
 
 def _print_preview(impact: Any) -> None:
+    """Print what anonymisation would do to the person's rows in each table (`shares`)."""
     rows = [
         (share.table, share.rows, "stays by law" if share in impact.stays else share.treatment)
         for share in impact.shares

@@ -1,4 +1,8 @@
-"""`saanphaen users invite` and `send-link`: email or print the links with which people set a password."""
+"""`saanphaen users invite` and `send-link`: email or print the links with which people set a password.
+
+An `Admission` is one person's newly issued link. A slip is a link that is printed instead of emailed. The parameter
+`form` is the format in which links are printed, or None to email them.
+"""
 
 from __future__ import annotations
 
