@@ -42,6 +42,7 @@ SAVED_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 
 def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
     """Return a stream of the file and its size, or None if the content does not match its hash."""
+    # These files hold content that was written in the application. They come from the database, not the file store.
     if isinstance(file, PlanFile) and file.role in WRITTEN:
         try:
             with reading() as read:

@@ -1,4 +1,4 @@
-"""The types with which an area declares its searchable records and describes the results."""
+"""The types with which a feature package declares its searchable records and describes the results."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class Result:
     icon: str
     context: Sequence[object] = ()  # The kind of record and where it belongs.
     status: object = ""
-    tone: str = ""  # the colour of the status: late, due, done or brand
+    tone: str = ""  # the status colour: "late" (red), "due" (amber), "done" (green) or "brand"
     text: str = ""  # The text from which the excerpt is taken.
     facts: Sequence[tuple[object, object]] = ()  # labels and values for the preview
 

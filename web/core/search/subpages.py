@@ -56,12 +56,13 @@ SubpageMatch = tuple[Subpage, SubpageTarget]
 
 
 def subpages(*pages: Subpage, of: Locate | None = None) -> SearchSource[SubpageMatch]:
-    """Return the source for some pages. `of` finds their record, and runs only if one of them matches."""
+    """Return the source for some pages. `locate` finds their record, and runs only if one of them matches."""
     return SearchSource("pages", partial(_find, pages, of), _describe)
 
 
 def position_unit() -> str:
     """Return the unit of the user's current position."""
+    # A capacity is `role@unit`, followed by `#` and an order's ID if the user acts as a substitute.
     return split_group(present_user().actor.capacity.partition("#")[0])[1]
 
 
@@ -85,6 +86,7 @@ def _find(
 
 
 def _is_offered(page: Subpage, *, has_record: bool) -> bool:
+    """Return whether the user's role may open a page, according to its first line in the access table."""
     capacity = present_user().capacity
     role = capacity.role if capacity else NO_POSITION
     if has_record:

@@ -1,4 +1,8 @@
-"""Checks an answer against date limits, the form's conditions and the holiday calendar."""
+"""Checks an answer against date limits, the form's conditions and the holiday calendar.
+
+A `scope` holds the variables and answers that the form's expressions can use. A limit's `say` is its custom message,
+and an issue's `mark` is the fingerprint with which the user confirms it.
+"""
 
 from __future__ import annotations
 
@@ -55,6 +59,7 @@ class AnswerChecker:
         """Return the day from which a limit is counted. If it is unknown (None), the limit does not apply."""
         if name == TODAY:
             return KnownDay(self.today, _("today"))
+        # A name that begins with "=" is an expression, often the key of another date field.
         if not name.startswith("="):
             return self.days.known(name)
         day = day_in(self.evaluate(name[1:], scope))

@@ -1,4 +1,10 @@
-"""Binds a form to process variables and user input to produce its controls, errors and submitted values."""
+"""Binds a form to process variables and user input to produce its controls, errors and submitted values.
+
+`typed` is the raw input, as lists of texts by HTML input name. The form is expanded into a tree with a node for each
+field and each row of a list. The outcome is the choice, such as "approve", whose button submits the form.
+
+A field with `shown` is display-only, and a field with a `scope` is a cell of a row. A row's `base` is its initial data.
+"""
 
 from __future__ import annotations
 
@@ -172,11 +178,13 @@ class TaskForm:
                 continue
             if self._is_missing(node, form_state, outcome) and not self._in_empty_row(node, form_state):
                 errors[node.id] = missing_message(node.field)
+        # If the user only pressed a search button, show its results and hold back the other errors.
         searched = {node_id for node_id, lookup in form_state.lookups.items() if lookup.searched} - form_state.hidden
         if searched:
             search_errors = {node_id: message for node_id, message in errors.items() if node_id in searched}
             return self._with_errors(form_state, search_errors, searched=True)
         issues = {node_id: issue for node_id, issue in self._find_issues(form_state) if node_id not in errors}
+        # A mark is the fingerprint of a doubtful answer. The browser sends it back to confirm that answer.
         confirmation_marks = marks_to_confirm(issues.values(), read_confirmed_marks(typed))
         issue_messages = {
             node_id: issue.message for node_id, issue in issues.items() if issue.refuses or confirmation_marks
@@ -192,6 +200,7 @@ class TaskForm:
         return bound
 
     def _with_errors(self, form_state: _FormState, errors: Mapping[str, str], *, searched: bool = False) -> BoundForm:
+        """Build the bound form with these messages, by node ID, beside their controls and in the error summary."""
         bound = BoundForm(self.schema, self._build_controls(form_state, errors), typed=form_state.shown)
         if not errors:
             return bound
@@ -313,6 +322,7 @@ class TaskForm:
         """Return the IDs of the hidden nodes. A hidden field counts as null in the conditions of other fields."""
         scope: Mapping[str, object] = {**form_state.variables, **form_state.values}
         hidden: frozenset[str] = frozenset()
+        # Hiding a field can change other conditions, so repeat until nothing changes, up to a fixed limit.
         for _round in range(8):
             next_hidden = frozenset(
                 self._iter_hidden_ids(form_state.tree.nodes, scope, form_state, parent_hidden=False)

@@ -1,4 +1,8 @@
-"""The view model of a task form: its controls with their inputs, its errors and its resulting values."""
+"""The view model of a task form: its controls with their inputs, its errors and its resulting values.
+
+The outcome is the choice, such as "approve", whose button submits the form. A form that decides on several plans has a
+list with a decision in each row. A field with `shown` is display-only.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,7 @@ class ForAll:
 
     options: tuple[Option, ...]
     usual: str
+    # Whether the rows have a field for the reviewers' remarks.
     with_observations: bool
 
 
@@ -49,11 +54,13 @@ class Control:
 
     field: Field
     options: tuple[Option, ...] = ()
+    # The texts of the form's inputs, by HTML input name.
     shown: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     text: str = ""  # The content of a text block or a display-only field.
     source_text: str = ""  # a cell's text before translation
     hidden: bool = False
     error: str = ""
+    # The row's ID, if this control is a row of a list.
     row: str = ""
     children: tuple[Control, ...] = ()
     blank: Control | None = None  # The template row of a list to which rows can be added.
@@ -101,6 +108,7 @@ class Control:
             return None
         first = self.children[0]
         fields = {child.field.key: child for child in first.children}
+        # `ASKS_FOR` names the field that an outcome requires. An outcome that needs a comment is set row by row.
         options = tuple(option for option in fields[DECISION].options if ASKS_FOR.get(option.code) != "comment")
         usual = next((option.label for option in options if option.value == first.base.get("usual")), "")
         return ForAll(options, usual, OBSERVATIONS in fields)
@@ -119,7 +127,10 @@ class Control:
         )
 
     def remarks(self, carried: str) -> list[Remark]:
-        """Return the remarks on the last paste, except those whose inputs have since been filled in or removed."""
+        """Return the remarks on the last paste, except those whose inputs have since been filled in or removed.
+
+        `carried` holds the serialised remarks that the browser sent back with the form.
+        """
         remarks = self.filled.remarks if self.filled else parse_remarks(carried)
         inputs = (name for row in self.children for child in row.children for name in child.field.names())
         empty_inputs = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
@@ -196,7 +207,7 @@ class BoundForm:
     values: Mapping[str, object] = dataclasses.field(default_factory=dict)
     outcome: Option | None = None
     to_confirm: str = ""  # The value that the browser sends to confirm the questioned answers.
-    confirmed: str = ""  # The marks of the answers that the user has already confirmed.
+    confirmed: str = ""  # The fingerprints of the answers that the user has already confirmed.
     typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # All submitted inputs.
 
     def walk(self) -> Iterator[Control]:

@@ -79,6 +79,7 @@ def questions_about(key: str, node_id: str, scope: Mapping[str, object]) -> Iter
     """Yield the warnings in the `QUESTIONS` variable that apply to a field."""
     for warning in rows(scope.get(QUESTIONS)):
         when = mapping(warning.get("when"))
+        # `meeting_number` normalises an answer such as ๑/๒๕๗๐ to 1/2570, and leaves other text unchanged.
         if warning.get("key") == key and all(meeting_number(text(scope, name)) == when[name] for name in when):
             yield create_issue(node_id, None, text(warning, "say"), refuses=False)
 

@@ -25,6 +25,7 @@ MAX_OFFSET_DAYS: Final = _CENTURY * YEAR
 class Limit:
     """A lower or upper bound on a date, given as a reference day and an offset in days, which may be negative."""
 
+    # `EARLIEST` or `LATEST`.
     side: str
     day: str  # `today`, the name of a known day, or `=` followed by a FEEL expression.
     days: int = 0
@@ -93,6 +94,7 @@ def beyond_limits(
     violations = []
     for limit, reference in limits.items():
         excess_days = (day - reference.day).days - limit.days if reference else 0
+        # A reference day near the ends of the date range is ignored, because adding the offset could overflow.
         if (
             reference
             and dt.MINYEAR + _CENTURY < reference.day.year < dt.MAXYEAR - _CENTURY

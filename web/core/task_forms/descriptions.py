@@ -29,7 +29,7 @@ class DifferentLine:
 
 
 def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
-    """Return the label and text of each non-empty field, for storage or comparison."""
+    """Return the label and text of each non-empty field. With `recorded`, numbers get thousands separators."""
     return [(label, answer) for _control, label, answer in _describe_controls(bound, recorded=recorded)]
 
 

@@ -1,4 +1,7 @@
-"""Builds the field tree of a form for one task, expanding lists into rows and computing the initial inputs."""
+"""Builds the field tree of a form for one task, expanding lists into rows and computing the initial inputs.
+
+`typed` is the submitted input by HTML name, or None for a form that has just been opened.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ MAX_ROWS = 5_000
 Evaluate = Callable[[str, Mapping[str, object]], object]
 """Evaluates a FEEL expression (without its `=`) over variables, and returns None if that fails."""
 _MAX_PARSED_ROWS = 2 * MAX_ROWS  # Further rows are only counted in the error message.
+# A row's ID is "s" and a number if it comes from the source data, or "n" and a number if it is new.
 _ROW = re.compile(r"[sn]\d{1,7}")
 
 

@@ -1,4 +1,8 @@
-"""Normalises typed numbers with Thai or Arabic digits, spaces, thousands separators and units, without guessing."""
+"""Normalises typed numbers with Thai or Arabic digits, spaces, thousands separators and units, without guessing.
+
+For example, "2 ล้าน 5 แสน" (two million five hundred thousand) becomes 2500000 in a field that counts baht. A satang is
+a hundredth of a baht.
+"""
 
 from __future__ import annotations
 
@@ -18,17 +22,21 @@ SATANG: Final = "สตางค์"
 _MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _MULTIPLIER_WORD: Final = f"(?:{'|'.join(_MULTIPLIERS)})"
 _FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
+# A number with one or two multiplier words, such as "2 ล้าน".
 _TERM: Final = re.compile(rf"({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}})")
 _AMOUNT: Final = re.compile(
     rf"(?<!\d)(?<!\d\.)(?:(?P<terms>{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
     rf"|(?P<baht>{_FIGURE}) ?{BAHT})(?!\d)"
 )
 _RANGE: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
+# A unit of money, such as baht or million baht.
 _MONEY: Final = re.compile(rf"({_MULTIPLIER_WORD}{{0,2}}){BAHT}")
 _NO_SATANG: Final = re.compile(rf"(?:(?<=\d)|(?<={BAHT})) ?\.[-–](?= ?{BAHT}$|$)")  # as in 13,000.-
+# Labels that imply baht: credit limit, budget, price, value and amount.
 _MONEY_LABEL: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
 WORKING_DAYS: Final = "วันทำการ"
 CALENDAR_DAYS: Final = "วันปฏิทิน"
+# Units that a label can imply, such as days, months, people, times, points and projects.
 _UNITS: Final = (WORKING_DAYS, CALENDAR_DAYS, "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ", "ตัวอักษร", "ตำแหน่ง")
 _KNOWN_UNITS: Final = frozenset({*_UNITS, "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
 _ENGLISH_DAYS: Final = re.compile(r"\b(?:(?:working|business|calendar) )?days\b")

@@ -1,4 +1,7 @@
-"""Warns if a text that partners will read contains a person's number or the name of an attendee."""
+"""Warns if a text that partners will read contains a phone or ID number, or the name of an attendee.
+
+Partners are the outside organisations that are consulted on a plan.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Formats the variables of a process instance for display, and parses the values that administrators enter."""
+"""Formats the variables of a process instance for display, and parses the values that administrators enter.
+
+Complex values are written in FEEL, the expression language of process diagrams.
+"""
 
 from __future__ import annotations
 
@@ -200,6 +203,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
             raise UnreadableValue(_("Write yes or no."))
         return _ANSWERS[stripped.lower()]
     if kind == ValueKind.DATE:
+        # A leading two-digit year is in the Buddhist Era, so 69-11-25 becomes 2569-11-25.
         day = read_date(_SHORT_YEAR_FIRST.sub("25", stripped))
         if day is None or not EARLIEST <= to_buddhist_year(day.year) <= LATEST:
             raise UnreadableValue(_("Write the date with day, month and year: 25/11/2569 or 25/11/2026."))

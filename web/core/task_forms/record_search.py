@@ -71,7 +71,10 @@ class Lookup:
 
 
 def look_up(records: Records, name: str, typed: RawInputs, *, label: str) -> Lookup:
-    """Return the state of the named search field from its submitted inputs."""
+    """Return the state of the named search field from its submitted inputs.
+
+    The input `name` holds the chosen record's code, `name:text` the query, and `name:find` is the search button.
+    """
     code = next((code for code in reversed(typed.get(name, ())) if code), "")
     text = clean_text("".join(typed.get(f"{name}:text", ())[:1]))[:LONGEST]
     chosen = records.chosen(code) if code else None

@@ -86,6 +86,7 @@ class Field:
     text_kind: str = ""  # email or phone
     subtype: str = "date"  # For datetime fields: date, time or datetime.
     limits: tuple[Limit, ...] = ()  # The allowed range of a date.
+    # Whether the user must confirm a date on which offices are closed.
     tells_day_off: bool = False
     options: tuple[Option, ...] = ()
     options_key: str = ""  # a variable that holds the options

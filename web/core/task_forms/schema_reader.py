@@ -1,4 +1,8 @@
-"""Parses the supported subset of the form-js JSON schema, and rejects unsupported components by name."""
+"""Parses the supported subset of the form-js JSON schema, and rejects unsupported components by name.
+
+This application's own options are stored under a component's `saanphaen` key. `schema.Field` explains each option. The
+"outcome" is the choice whose options become the form's submit buttons.
+"""
 
 from __future__ import annotations
 
@@ -119,6 +123,7 @@ class _ComponentParser:
             others=_text(extensions, "others"),
             ordered=extensions.get("ordered") is True,
             keep=tuple(str(name) for name in keep) if isinstance(keep := extensions.get("keep"), list) else (),
+            # Pasting is on by default for a table in which several rows can be answered at once.
             pasted=extensions.get("paste", extensions.get("table") is True and extensions.get("several")) is True,
             table=extensions.get("table") is True,
             several=extensions.get("table") is True and extensions.get("several") is True,

@@ -21,6 +21,7 @@ from workflows.core.numbers import format_number, format_plain
 from workflows.core.thai import trimmed
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
+# The submitted texts by HTML input name.
 RawInputs = Mapping[str, Sequence[str]]
 
 MAX_TEXTFIELD = 2_000
@@ -180,6 +181,7 @@ def _asks_for_year(field: Field) -> bool:
     if not all(EARLIEST <= limit <= LATEST for limit in limits):
         return False
     caption = f"{field.untranslated.label} {field.untranslated.prefix}"
+    # "พ.ศ." means Buddhist Era, and "ปี" in the patterns means year.
     if field.unit not in {"", "พ.ศ."}:
         return False
     return len(limits) > 1 or (_MENTIONS_YEAR if limits else _ENDS_AS_YEAR).search(caption) is not None
@@ -247,6 +249,7 @@ _MAX_DATE_PART_DIGITS = 9  # A longer number could overflow the date constructor
 
 
 def _read_time(field: Field, raw: RawInputs) -> dt.time | None:
+    # "น." is the Thai suffix for a time of day.
     typed = plain_digits(_first_input(raw, f"{field.name}:time").strip().removesuffix("น.").strip())
     if not typed:
         return None

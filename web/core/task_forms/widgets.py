@@ -23,6 +23,7 @@ class WidgetState:
     inputs: dict[str, list[str]]
     value: object = None  # None adds no variable
     error: str = ""
+    # A warning that the user must confirm before the answer is accepted.
     question: str = ""
     notice: str = ""  # the submission only filled in inputs, and must not complete the task
     remarks: Sequence[str] = ()  # messages about inputs that were not filled in
@@ -41,7 +42,10 @@ class WidgetState:
 
 
 class Widget(Protocol):
-    """One widget of one task. The names of its inputs begin with `v:KEY:`."""
+    """One widget of one task.
+
+    The names of its inputs begin with `v:KEY:`, where `v:` is the prefix of all inputs of a task form.
+    """
 
     key: str  # the variable that it submits
     template: str  # gets `control`, `state`, `widget` and the rendered error as `messages`

@@ -1,4 +1,9 @@
-"""The registry through which features contribute to the task page, its form and its inbox row."""
+"""The registry through which features contribute to the task page, its form and its inbox row.
+
+Features register functions at start-up, and the task page calls them with `reading`, its read-only transaction. A
+"detail" is a section of the page that loads on demand, such as the history. A business key identifies the subject of a
+task, such as a plan.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +29,7 @@ class Panel:
     context: Mapping[str, Any] = field(default_factory=dict)
     open: bool = False
     first: bool = False  # the same as `open`
-    warns: str = ""  # the template of a concern
+    warns: str = ""  # the template of a warning at the top of the page
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,7 +178,7 @@ class Panels:
         finders = self._live_variables.get((task.process_id, task.element_id), ())
         updates = [finder(reading, task) for finder in finders]
         live_variables = {name: value for update in updates for name, value in update.items()}
-        if QUESTIONS in live_variables:  # Several features may add questions, so merge them.
+        if QUESTIONS in live_variables:  # Several features may add warnings, so merge them.
             live_variables[QUESTIONS] = [question for update in updates for question in rows(update.get(QUESTIONS))]
         return {**task.variables, **live_variables} if live_variables else task.variables
 

@@ -2,6 +2,8 @@
 
 A feature returns a `Contribution`. Its template calls the methods of `Slots`, such as `fact`, `concern` and `detail`.
 Any other output of that template is discarded, so a feature cannot add a panel of its own.
+
+`caller` is the body of a Jinja `{% call %}` block. The methods return an empty string because Jinja prints the result.
 """
 
 from __future__ import annotations
@@ -72,8 +74,10 @@ class Slots:
     more_facts: list[Fact] = field(default_factory=list)  # The detail "about" shows those that do not fit.
     concerns: list[Concern] = field(default_factory=list)
     actions: list[ActionLink] = field(default_factory=list)
+    # The HTML summary of the document to be signed.
     subject: str = ""
     left_to_others: set[str] = field(default_factory=set)
+    # The HTML of the upload field.
     upload: str = ""
     awaited: str = ""
     replaces_form: bool = False

@@ -1,4 +1,4 @@
-"""Describes a project's annual request for editions, comparisons and the undo list."""
+"""Describes a project's annual budget request for plan editions, comparisons and the undo list."""
 
 from __future__ import annotations
 

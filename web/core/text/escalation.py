@@ -1,4 +1,8 @@
-"""Describes escalation levels: their timing, recipients, channels, repetition and further actions."""
+"""Describes escalation levels, and provides the display names of roles and diagram lanes.
+
+An escalation level is a rule that reminds people some working days before or after a due date. Its `tells` are the
+recipients, its `acts` are further actions, and an action's `deed` is its kind.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +51,7 @@ UNTIL: Final[dict[str, LazyString]] = {
 
 @dataclass(frozen=True, slots=True)
 class LevelDescription:
-    """An escalation level as text: its timing, its recipients (`recipients`) and further details."""
+    """An escalation level as text: its timing, its recipients and further details."""
 
     when: str
     recipients: str

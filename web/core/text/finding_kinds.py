@@ -1,4 +1,7 @@
-"""Groups findings by cause, so that many can be shown as one line with a count and a remedy."""
+"""Groups findings by cause, so that many can be shown as one line with a count and a remedy.
+
+A finding is a problem that an automatic check found in a plan's content, and `Gap` lists the kinds of problem.
+"""
 
 from __future__ import annotations
 
@@ -92,6 +95,7 @@ class FindingGroup(Generic[T]):
     """The findings that share a cause."""
 
     first: ContentFinding
+    # The caller's display item for each finding in the group.
     lines: list[T]
 
     @property

@@ -48,7 +48,7 @@ class DueChip(NamedTuple):
     """The text of a due date badge, with a matching icon and colour."""
 
     text: str
-    kind: str  # late, due, plain
+    kind: str  # the CSS style: "late" (overdue), "due" (due soon) or "plain"
     icon: str
     title: str
 
@@ -179,7 +179,10 @@ def end_of_week(now: dt.datetime) -> dt.date:
 def due_chip(
     due: dt.datetime | None, now: dt.datetime, working_days: int | None = None, came: dt.datetime | None = None
 ) -> DueChip:
-    """Return the badge for a due date. `working_days` is the absolute distance between today and `late_from`.
+    """Return the badge for a due date.
+
+    `working_days` is the number of working days until the due date, or since the task became late. Without it, the
+    badge counts calendar days.
 
     `came` is the time at which the task arrived.
     """
@@ -222,6 +225,7 @@ def _due_title(due: dt.datetime) -> str:
 
 @lru_cache(maxsize=10_000)  # A list repeats a few due dates many times.
 def _received_overdue_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
+    """Build the badge. Here and in the other cached functions, `_language` serves only as part of the cache key."""
     return DueChip(describe_received_overdue(working_days), "due", "clock", _due_title(due))
 
 

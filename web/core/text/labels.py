@@ -1,4 +1,8 @@
-"""Display labels for states, history entry kinds and other codes."""
+"""Display labels for states, history entry kinds and other codes.
+
+Each table maps a code to its translatable label, and `label` looks one up. A "body" is a committee or authority that
+decides on a plan, and a decision's `word` is the label of the outcome that it chose.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +51,7 @@ INSTANCE_STATES: dict[str, LazyString] = {
     "completed": _l("finished"),
     "cancelled": _l("cancelled"),
 }
+# How a DMN decision table combines the results of its matching rules.
 HIT_POLICIES: dict[str, LazyString] = {
     "UNIQUE": _l("At most one rule matches."),
     "ANY": _l("Several rules may match, but must give the same result."),
@@ -153,6 +158,7 @@ PLAN_STATES: dict[str, LazyString] = {
     "rejected": _l("not approved"),
     "superseded": _l("superseded registration"),
 }
+# The statuses that pages show for a plan, which are more detailed than its stored state.
 PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
     "resolved": _l("passed, waiting for the circular"),
     "skipped_awaiting_circular": _l("review step skipped, waiting for the circular"),
@@ -172,6 +178,7 @@ CYCLE_KINDS: dict[str, LazyString] = {
     "revision": _l("yearly revised edition"),
     "action_plan": _l("annual action plan"),
 }
+# How a plan is doing against its deadlines.
 STANDINGS: dict[str, LazyString] = {
     "late": _l("Late"),
     "came_late": COUNTED_CAUSES["came_late"],
@@ -212,6 +219,7 @@ BODIES: dict[str, LazyString] = {
     "policy_committee": _l("Policy committee (ก.น.บ.)"),
     "cabinet": _l("Cabinet"),
 }
+# The sources of remarks on a plan.
 REMARKERS: dict[str, LazyString] = {**BODIES, "consultation": _l("Consultation")}
 HOLIDAY_KINDS: dict[str, LazyString] = {
     "annual": _l("every year"),
@@ -245,6 +253,7 @@ PRESENCES: dict[str, LazyString] = {
     "represented": _l("sent a representative"),
     "absent": _l("did not attend"),
 }
+# The answers that planners can give to an opinion from a consultation.
 DISPOSITIONS: dict[str, LazyString] = {
     "accepted": _l("accepted"),
     "partly": _l("accepted in part"),
@@ -258,6 +267,7 @@ PLAIN_DISPOSITIONS: dict[str, LazyString] = {  # To the public, "รับ" alon
     "partly": _l("taken up in part"),
     "declined": _l("not taken up"),
 }
+# The reasons for which a moderator can withhold an opinion.
 GROUNDS: dict[str, LazyString] = {
     "personal": _l("It contains someone's personal data"),
     "sensitive": _l("It reveals somebody's health, faith or other sensitive matters"),
@@ -293,6 +303,7 @@ REMARK_STANDINGS: dict[str, LazyString] = {
     "answered": _l("answer given"),
     "new": _l("for the next edition"),
 }
+# Why a remark was carried over to the next edition of a plan.
 CARRIED_BY: dict[str, LazyString] = {
     "drafters": _l("Carried over by the unit"),
     "no_change": _l("Carried over, as the plan was not revised"),
@@ -300,6 +311,7 @@ CARRIED_BY: dict[str, LazyString] = {
     "announcement": _l("Still open when the plan was announced"),
 }
 IN_TIME_BUT_CLOSED = _l("in time, but the cluster had closed its inputs before")
+# The states of a province's input to the plan of its cluster of provinces.
 INPUT_STATES: dict[str, LazyString] = {
     "offered": _l("has offered projects, and may offer more"),
     "received": _l("received"),

@@ -14,7 +14,10 @@ from workflows.data.periods import is_fiscal
 
 
 def period_label(period: str | None, kind: str = "", *, short: bool = False) -> str:
-    """Return "ปี 2565", "ปีงบประมาณ 2565" or "ธันวาคม 2565". The short form is for axes and column headings."""
+    """Return "ปี 2565", "ปีงบประมาณ 2565" or "ธันวาคม 2565". The short form is for axes and column headings.
+
+    `period` is a code such as `2022`, `2022-Q4`, `2022-12` or `2022-12-31`.
+    """
     return _label(period, language(), fiscal=is_fiscal(kind), short=short) if period else "–"
 
 

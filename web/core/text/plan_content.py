@@ -1,4 +1,8 @@
-"""Labels and messages for plan content: object kinds, findings, and the effect of an import on a cell."""
+"""Labels and messages for plan content: object kinds, findings, and the effect of an import on a cell.
+
+A finding is a problem that an automatic check found in a plan, and `Gap` is its kind. A `Doubt` is a problem with one
+cell of a list that is being imported into the plan.
+"""
 
 from __future__ import annotations
 
@@ -198,6 +202,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
 }
 """The labels of fields that appear in findings but not in imported lists."""
 _INDICATOR_FIELDS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
+# The ways in which two similar projects can be related.
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
     Likeness.SAME: _l("the same project: keep one"),
     Likeness.SERIES: _l("a series: for one set of projects"),
@@ -209,6 +214,7 @@ LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
 def describe_gap(finding: ContentFinding) -> str:
     """Return a finding in one line, with the year, the difference or the text that it is about."""
     concerns_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
+    # A field name with a dot includes a year or another qualifier, as in `money.2028`.
     details = [field_title(finding.field)] if "." in finding.field or concerns_number else []
     if finding.difference is not None:
         stated = format_baht(finding.computed + finding.difference)
@@ -218,6 +224,7 @@ def describe_gap(finding: ContentFinding) -> str:
     if finding.code is Gap.BRIEF_INCOMPLETE:
         details.append(", ".join(map(field_title, finding.text.split())))
     elif finding.code == Gap.TABLE_TOTAL and " ≠ " in finding.text:
+        # The finding's text has the form "place: stated total ≠ sum of the rows".
         place, amounts = finding.text.rsplit(": ", 1)
         stated, _separator, row_sum = amounts.partition(" ≠ ")
         details.append(
@@ -243,6 +250,7 @@ def describe_import_cell(cell: ProposedCell, kind: ListKind) -> str:
         return f"{field}: {old} → {new}"
     if (cell.field, cell.doubt) == (REMOVE, Doubt.CONFLICT):
         return str(_("The file removes it, but it was changed in the plan since the export."))
+    # `taken_for` is the suggested match, or the person who changed the value. `full_name` expands an area code.
     other = full_name(cell.taken_for) or _("An administrator")
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": other}
 

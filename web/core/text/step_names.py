@@ -18,6 +18,7 @@ class DiagramStep:
     name: str
     kind: str
     host: str = ""  # The step to which a boundary event is attached.
+    # The ID of the process or sub-process that contains the step.
     scope: str = ""
     before: Sequence[str] = ()
     after: Sequence[str] = ()

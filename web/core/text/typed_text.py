@@ -13,6 +13,7 @@ _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
 _END_OF_EMBEDDING = "\u202c"
 _END_OF_ISOLATE = "\u2069"
 _ISOLATES: Final = "\u2066\u2067\u2068"
+# Matches line breaks, tabs, right-to-left text, repeated spaces and very long words.
 _NEEDS_FORMATTING: Final = re.compile("[\n\t\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069]|  |[^ ]{25}")
 _PLACE_NAME: Final = re.compile("(?<![ก-๎])[ก-ฮเ-ไ][ก-๎]{3,19}(?![ก-๎])")
 _LINE_END: Final = re.compile("\r\n|[\r\x0b\x0c\u2028\u2029]")  # Word ends lines with some of these
@@ -60,6 +61,7 @@ def with_closed_marks(text: str) -> str:
     terminators: list[str] = []
     for mark in _DIRECTION.findall(text.rpartition("\n")[2]):  # Controls on earlier lines end with their line.
         if mark == _END_OF_ISOLATE:
+            # The end of an isolate also closes the embeddings that were opened inside it.
             while _END_OF_ISOLATE in terminators and terminators.pop() != _END_OF_ISOLATE:
                 pass
         elif mark != _END_OF_EMBEDDING:
@@ -87,6 +89,7 @@ def with_whole_places(text: str, places: str) -> Markup:
     names = sorted({*_PLACE_NAME.findall(places)}, key=len, reverse=True)
     if not names:
         return as_typed(text)
+    # A name may follow the abbreviation for sub-district, district or province.
     whole_names = f"(?:[ตอจ]\\.)?(?:{'|'.join(names)})(?![ะ-ฺๅ-๎])"
     escaped = str(as_typed(text))
     return Markup(re.sub(whole_names, r"<whole-word>\g<0></whole-word>", escaped))  # noqa: S704

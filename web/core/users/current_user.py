@@ -17,10 +17,11 @@ class Capacity:
     id: str
     role: str
     unit: str  # The unit's code.
-    title: str  # "ผู้ว่าราชการจังหวัดลำปาง"
-    acting: str = ""  # "ปฏิบัติราชการแทน ตามคำสั่งที่ …"
+    title: str  # The position's title, such as "Governor of Lampang".
+    acting: str = ""  # For a substitute, a description of the order under which they act.
+    # The candidate groups, such as `governor@TH-52`, whose tasks the person may claim.
     groups: frozenset[str] = frozenset()
-    in_place: str = ""  # "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"
+    in_place: str = ""  # For a substitute, a title such as "Acting for the Governor of Lampang".
     holder: str = ""  # the person's name
 
     @property

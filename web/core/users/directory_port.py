@@ -1,4 +1,8 @@
-"""The interface through which pages look up people, their positions and working days."""
+"""The interface through which pages look up people, their positions and working days.
+
+A candidate group is the code of a position, such as `governor@TH-52`. A capacity is a position in which a person acts,
+as its holder or as a substitute. `Among` restricts who can be selected in a search.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """Pastes a sheet into a table that has one choice for each fixed row.
 
-Uncertain answers are left empty and reported to the user.
+A typical case is an attendance sheet that is pasted into the list of invitees. A "line" is pasted text, and a "row"
+belongs to the form. `default_code` is the answer that a name alone implies, such as "attended". Uncertain answers are
+left empty and reported to the user.
 """
 
 from __future__ import annotations
@@ -41,13 +43,13 @@ def paste_choices(
     sheet = read_sheet(lines, question)
     entries = [entry for entry in sheet.entries if entry.line.text]
     reader = AnswerReader(question, entries)
-    in_order = not any(
+    match_by_position = not any(
         entry.texts(ColumnRole.NAME, ColumnRole.FACT) or _may_name_in_unknown_column(entry, question)
         for entry in entries
     )
     rows_per_entry = (
         _match_by_position(sheet, question, first_row, report)
-        if in_order
+        if match_by_position
         else _match_by_name(entries, question, report)
     )
     answers_by_row: dict[int, list[LineAnswer]] = {}
@@ -76,6 +78,7 @@ def paste_choices(
         )
         report.remarks.append(_("The list has only names, so everybody on it is marked “%(answer)s”.", answer=label))
     if any(rows_per_entry):
+        # Signatures or default answers suggest a full attendance list, so unlisted rows lose their default answer.
         is_complete_list = any(entry.has(ColumnRole.SIGNATURE) for entry in entries)
         is_complete_list |= any(
             answer.code == question.default_code for answers in answers_by_row.values() for answer in answers
@@ -86,7 +89,7 @@ def paste_choices(
             question,
             inputs,
             report,
-            clear_defaults=(is_complete_list or is_unsure) and (not in_order or 0 in answers_by_row),
+            clear_defaults=(is_complete_list or is_unsure) and (not match_by_position or 0 in answers_by_row),
         )
     elif report.unmatched and not any(question.choice(cell) for entry in entries for cell in entry.line.cells):
         report.remarks += filter(None, [describe_accepted_values(question.choice_field)])
@@ -106,6 +109,7 @@ def _describe_duplicate_names(row: int, names: Sequence[str], question: RowQuest
 
 
 def _build_question(node: FieldNode, convert_cell: CellConverter) -> RowQuestion:
+    """Describe the choice that each row needs. Its default is the "mark all" option or the rows' common value."""
     choice_field, *reason_fields = (child for child in node.field.children if child.has_value)
 
     @cache
@@ -217,7 +221,10 @@ def _match_by_name(entries: Sequence[SheetEntry], question: RowQuestion, report:
 
 
 def _hints(entry: SheetEntry, question: RowQuestion) -> list[str]:
-    """Return the cells from which a row may be guessed. The speaker is used only if the line lacks the text itself."""
+    """Return the cells from which a line's row may be guessed.
+
+    If the rows are long texts such as opinions, details such as the speaker are used only if the line lacks the text.
+    """
     if question.default_code or not entry.is_headed:
         return entry.texts(ColumnRole.NAME)
     return [] if entry.texts(ColumnRole.NAME) else entry.texts(ColumnRole.FACT)

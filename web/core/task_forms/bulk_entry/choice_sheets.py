@@ -1,4 +1,9 @@
-"""Detects the layout of a pasted sheet of answers: its titles, headings, sections and column roles."""
+"""Detects the layout of a pasted sheet of answers: its titles, headings, sections and column roles.
+
+The sheet is typically a Thai attendance list or the start of a meeting's minutes, pasted into a table that needs one
+choice in each row. A section heading such as "Absent" gives the answer for all lines below it. The rules for attendance
+apply only if the question has a `default_code`.
+"""
 
 from __future__ import annotations
 
@@ -16,6 +21,7 @@ from web.core.task_forms.schema import Field
 from workflows.imports.readers.pasted import PastedLine, is_running_number
 from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
 
+# Matches a personal title, such as Mr, Mrs or Dr, and the name after it.
 PERSON: Final = re.compile(r"(?:นาย(?!ก(?:\s|อง|เทศ|สมาคม|อบ)|อำเภอ|แพทย์)|นาง|น\.ส\.|ดร\.|ว่าที่)\s*\S+")
 NUMBER: Final = re.compile(r"\(?(\d{1,4})(?:[.)]\s*|\s+|$)")
 BECAUSE: Final = re.compile(r"(.{1,30}?)[\s:(]{0,3}((?:เนื่องจาก|เพราะ).+)", re.DOTALL)
@@ -28,9 +34,13 @@ POSSIBLE_ABSENCE: Final = re.compile(
 """Matches words which suggest that a person did not attend."""
 UNKNOWN: Final = "?"
 """The answer code of a section whose heading was not understood."""
+# Matches "those who" or a similar phrase, and captures the verb after it, such as "attended" or "did not".
 _GROUP: Final = re.compile(r"(?:ผู้|กรรมการ|หน่วยงาน|รายชื่อ)(?:ที่)?(?=(ไม่|มิได้|มา|เข้าร่วม|ร่วม|ลา|ขาด|ติด)(\S*))")
+# Headings for observers, speakers and the secretariat, who count as present.
 _GUESTS: Final = re.compile(r"ผู้สังเกตการณ์|วิทยากร|ฝ่ายเลขานุการ|ผู้ชี้แจง")
+# Lines of a title block, such as the place, date or number of the meeting, and lines that say "none".
 _TITLE: Final = re.compile(r"ณ |วัน(?:ที่|\S+ที่)|เมื่อวัน|ครั้งที่|เวลา|รายงานการประชุม|ใบลง|แบบลง|บัญชี|[-–_.* ]*(?:ไม่มี)?[-–_.* ]*$")
+# "The meeting opened" or "agenda item", which ends the attendance list in minutes.
 _END: Final = re.compile(r"(?:เริ่ม|เปิด)(?:การ)?ประชุม|(?:ระเบียบ)?วาระที่")
 _SIGNED: Final = re.compile(r"ลายมือ|ลายเซ็น|ลงชื่อ|ลงนาม|เซ็นชื่อ|signature", re.IGNORECASE)
 _CONTACT: Final = re.compile(r"โทร|เบอร์|อีเมล|e-?mail|ที่อยู่", re.IGNORECASE)
@@ -48,6 +58,7 @@ class ColumnRole(Enum):
     REMARK = auto()
     REASON = auto()
     OTHER = auto()  # The heading is not recognised.
+    # A recognised column that is ignored, such as phone numbers.
     NOTHING = auto()
 
 
@@ -123,8 +134,11 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
     lines, sheet.joined = rejoin_paragraphs(
         lines[first:], lambda line: _starts_new_row(line, question), has_header=is_headed
     )
-    by_name = bool(question.default_code) and any(question.rows.match_full_name(line.cells) for line in lines)
-    bare = by_name and bool(question.choice(lines[0].text))  # Section headings are just an answer.
+    is_attendance_list = bool(question.default_code) and any(
+        question.rows.match_full_name(line.cells) for line in lines
+    )
+    # A heading may be just an answer.
+    has_answer_headings = is_attendance_list and bool(question.choice(lines[0].text))
     headings: Sequence[str] = ()
     columns: Sequence[PastedColumn] = ()
     previous_entry: SheetEntry | None = None
@@ -132,12 +146,15 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
         if question.default_code and sheet.entries and _END.match(line.text):
             sheet.rest = lines[index:]
             break
+        # A line is a section heading, a header, a title, a continuation of the last entry, or a new entry.
         if inline_section := _split_inline_section(line, question):
             section = inline_section[0]
             previous_entry = SheetEntry(inline_section[1], columns, bool(columns), inline_section[0])
             sheet.entries.append(previous_entry)
         elif new_section := _section_answer(line, question) or (
-            _section_from_bare_answer(line, lines[index + 1 : index + 2], question, bare=bare) if by_name else ""
+            _section_from_bare_answer(line, lines[index + 1 : index + 2], question, bare=has_answer_headings)
+            if is_attendance_list
+            else ""
         ):
             if new_section == UNKNOWN and previous_entry and question.choice(line.text):
                 sheet.entries[-1] = replace(previous_entry, section=UNKNOWN)
@@ -153,10 +170,10 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
             )
             columns = _classify_columns(headings, lines[index + 1 :], question)
             previous_entry = None
-        elif by_name and (not line.text or (_has_single_text(line) and _TITLE.match(line.text))):
+        elif is_attendance_list and (not line.text or (_has_single_text(line) and _TITLE.match(line.text))):
             sheet.titles.append(line)
         elif (
-            by_name
+            is_attendance_list
             and previous_entry
             and _continues_entry(line, previous_entry, lines[index + 1 : index + 2], question)
         ):
@@ -275,11 +292,13 @@ def _classify_column(heading: str, question: RowQuestion) -> PastedColumn:
             return PastedColumn(role)
     form_field = field_for_heading(heading, question.parent.children)
     if form_field is None:
+        # The Thai words mean "note", "reason" and "cause".
         return PastedColumn(
             ColumnRole.REMARK if heading.startswith(("หมายเหตุ", "เหตุผล", "สาเหตุ")) else _role_without_field(heading)
         )
     if form_field.has_value:
         return PastedColumn(ColumnRole.ANSWER if form_field is question.choice_field else ColumnRole.REASON)
+    # The last display-only field of a row is its name.
     return PastedColumn(
         ColumnRole.NAME
         if form_field is [child for child in question.parent.children if child.shown][-1]
@@ -303,6 +322,7 @@ def _split_inline_section(line: PastedLine, question: RowQuestion) -> tuple[str,
     """Split a line that holds both a section heading and its first entry into the answer and the entry."""
     first, *others = line.cells
     heading, _space, rest = first.partition(" ")
+    # "ณ" (at) introduces a venue, so such a line is a title.
     if not _GROUP.match(heading) or "ณ" in rest.split() or not (code := _attendance_group_answer(heading, question)):
         return None
     entry = PastedLine(line.number, [rest, *others], [rest, *line.written[1:]])
@@ -331,11 +351,15 @@ def _section_from_titles(titles: Sequence[PastedLine], question: RowQuestion) ->
 
 
 def _attendance_group_answer(text: str, question: RowQuestion) -> str:
-    """Return the answer for a phrase such as "those who attended", UNKNOWN if it is ambiguous, or "" if absent."""
+    """Return the answer for a phrase such as "those who attended".
+
+    Return UNKNOWN if the phrase is ambiguous, and "" if the text has no such phrase.
+    """
     codes: set[str] = set()
     for verb, rest in _GROUP.findall(text if question.default_code else ""):
         code = question.choice(verb + re.sub(r"(?<=ประชุม).*|[(:].*", "", rest))
         if not code:
+            # These verbs mean "came" or "took part".
             code = question.default_code if verb in {"มา", "เข้าร่วม", "ร่วม"} else UNKNOWN
         codes.add(code)
     return UNKNOWN if len(codes) > 1 else "".join(codes)

@@ -14,6 +14,7 @@ _NAME_HEADINGS: Final = (
     "ผู้ให้ความเห็น ผู้รับเชิญ ผู้เสนอ ผู้เสนอความเห็น ผู้แสดงความเห็น ผู้พูด ผู้แทน ผู้มาประชุม ผู้เข้าร่วม ผู้เข้าร่วมประชุม "
     "ชื่อ รายชื่อ สกุล นามสกุล ตำแหน่ง หน่วยงาน ชื่อหน่วยงาน ส่วนราชการ องค์กร สังกัด"
 )
+# In order: opinion, topic, sector, attendance, decision, reason, note, signature, contact details and name.
 _SYNONYM_GROUPS: Final = tuple(
     frozenset(canonical(words).split())
     for words in (
@@ -102,5 +103,6 @@ def _is_numbering_heading(cell: str) -> bool:
 
 
 def _split_heading(heading: str) -> list[str]:
+    # Two Thai words for "opinion" are treated as one.
     normalized = "".join(canonical(heading).lower().split()).replace("ความคิดเห็น", "ความเห็น")
     return [part for part in _SEPARATORS.split(normalized) if part]

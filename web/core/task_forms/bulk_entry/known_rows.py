@@ -32,6 +32,7 @@ class KnownValues:
     field: Field
     name_field: Field  # Holds the name to look up.
     list_label: str  # The label of the other list.
+    # The normalised name parts and the value of each row.
     rows: Sequence[tuple[Sequence[str], str]]
 
     def value_for(self, name: str) -> str:
@@ -115,6 +116,7 @@ def find_known_values(input_fields: Sequence[Field], lists: Sequence[FieldNode])
         display_fields = [child for child in other_list.field.children if child.shown]
         if not other_list.field.fixed_rows or not display_fields:
             continue
+        # The last display-only field of a row is its name, and `row.base` holds the displayed values.
         *detail_fields, other_name_field = display_fields
         name_field = field_for_heading(other_name_field.untranslated.label, input_fields)
         for detail_field in detail_fields:

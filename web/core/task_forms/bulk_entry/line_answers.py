@@ -1,4 +1,8 @@
-"""Derives the answer of a pasted line from its text, ticks, signature and section, or explains why it is unclear."""
+"""Derives the answer of a pasted line from its text, ticks, signature and section, or explains why it is unclear.
+
+The line typically comes from an attendance sheet, and the answer is the code of an option such as "attended", "sent a
+representative" or "absent". `default_code` is the answer that a name alone implies.
+"""
 
 from __future__ import annotations
 
@@ -84,6 +88,7 @@ class AnswerReader:
         return answer
 
     def _read_cell(self, cell: str, column: PastedColumn, entry: SheetEntry, name: str, evidence: _Evidence) -> None:
+        """Add what one cell indicates about the answer to `evidence`."""
         question = self._question
         role = column.role
         is_mark = cell in _TICKS
@@ -136,6 +141,8 @@ class AnswerReader:
             return
         name_words = _WORD_SEPARATORS.split(canonical(name))
         previous_word = ""
+        # A title and given name become the placeholder "นายก." (Mr A). The next word is then taken as a surname, unless
+        # it contains "จังหวัด" (province). This keeps names from being read as answers such as "แทน" (on behalf of).
         for word in _WORD_SEPARATORS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
             is_surname = previous_word == "นายก." and "จังหวัด" not in word
             previous_word = word
@@ -149,6 +156,7 @@ class AnswerReader:
                 yield question.choice("แทน") or UNKNOWN
 
     def _decide(self, entry: SheetEntry, evidence: _Evidence) -> LineAnswer:
+        """Return the only answer that the evidence supports, or else the reason for doubt."""
         question = self._question
         default_code = question.default_code
         denial = question.denial

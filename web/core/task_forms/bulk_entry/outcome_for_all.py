@@ -1,4 +1,7 @@
-"""Applies one outcome to all undecided rows of a list, which the user then reviews."""
+"""Applies one outcome to all undecided rows of a list, which the user then reviews.
+
+Each row holds a committee's decision on one plan, and its remarks ("observations").
+"""
 
 from __future__ import annotations
 

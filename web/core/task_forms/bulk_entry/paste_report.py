@@ -88,6 +88,7 @@ def shorten_quote(text: str) -> str:
 
 def describe_accepted_values(form_field: Field, cell: str = "") -> str:
     """Return a message listing the options that an ambiguous cell may mean, or else all options of the field."""
+    # `also` holds the synonyms of an option.
     candidate_labels = [option.label for option in form_field.options if cell in option.also]
     if candidate_labels:
         return str(_("It may mean: %(words)s.", words=", ".join(candidate_labels)))

@@ -1,5 +1,8 @@
 """Puts pasted table lines into the rows of a form's list as if they had been typed, and undoes a paste.
 
+A list either has fixed rows or is extensible. Its input `<list>:row` holds the row IDs, and a cell's input is named
+`<list>:<row ID>:<key>`. Rows that a user adds have the IDs n0, n1 and so on.
+
 If a table has fixed rows, pasted names that match no row go into the table that it names as `others`. An undo removes
 the rows that the paste added and restores the cells that it filled.
 """
@@ -165,6 +168,7 @@ def _paste_into_list(
             remarks,
             about=report.about,
         )
+    # In any other list, each line is assigned to a row, and its cells fill the row's fields in order.
     assignments: list[tuple[Sequence[FieldNode], PastedLine, Sequence[str]]]
     repeated_indexes: set[int] = set()
     if node.field.fixed_rows:
@@ -306,6 +310,7 @@ def _cell_to_inputs(field: Field, cell: str, options: OptionsOf, *, month_first:
             for option in options(field)
             if text in map(canonical, (option.label, option.source_label, option.code))
         ][:1]
+        # Without an exact match, try the option's synonyms (`also`).
         matches = matches or [
             option for option in options(field) if variants & {*map(canonical, (option.source_label, *option.also))}
         ]
@@ -320,6 +325,7 @@ def _cell_to_inputs(field: Field, cell: str, options: OptionsOf, *, month_first:
 
 
 def _row_name(row: FieldNode) -> str:
+    """Return the name of a row, which consists of the values of its display-only fields."""
     texts = (str(without_exponent(row.base.get(child.field.key) or "")) for child in row.children if child.field.shown)
     return " ".join(filter(None, texts))
 

@@ -1,4 +1,8 @@
-"""Matches a pasted line to a fixed table row by office, person, job title or displayed text."""
+"""Matches a pasted line to a fixed table row by office, person, job title or displayed text.
+
+A row's name is its last display-only field, which holds either an office or person, or a long text such as an opinion.
+Its other display-only fields are details, such as the speaker. Rows are identified by their index.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +17,7 @@ from web.core.task_forms.schema import FieldType
 from workflows.core.numbers import without_exponent
 from workflows.imports.readers.pasted import comparable_name, find_row_by_name, find_row_by_partial_name
 
+# Words that may precede an office's name, such as "representative of", "deputy", "head" and "director".
 _JOB_TITLE: Final = re.compile(r"(?:ผู้แทน|แทน|รอง|หัวหน้า|ผู้อำนวยการ|ประธาน(?:กรรมการ)?|นายแพทย์|นายก|ปลัด(?!อำเภอ))")
 _HEADED_BY: Final = (
     (re.compile("^สำนักงาน(?!จังหวัด)"), ""),

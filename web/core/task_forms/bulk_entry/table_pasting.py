@@ -1,6 +1,9 @@
 """Pastes cells from Excel or Word into a list that is shown as a table. Each cell keeps its column and its text.
 
-A pasted name that reveals its sector also gets that sector. For example, ทต.คลองขุด is a local government.
+A "line" is pasted text, and a "row" belongs to the form's list field, `parent`. The input `<list>:row` holds the row
+IDs, and rows that a user adds have the IDs n0, n1 and so on.
+
+If an office's name reveals its sector, that column is filled in too. For example, ทต.คลองขุด is a local government.
 """
 
 from __future__ import annotations
@@ -138,7 +141,10 @@ def add_rows(
     start: tuple[int, int],
     known_values: Sequence[KnownValues],
 ) -> PasteReport:
-    """Put each line into the next row whose cells are empty, or into a new row. Input is never overwritten."""
+    """Put each line into the next row whose cells are empty, or into a new row. Input is never overwritten.
+
+    `start` holds the row and column indexes of the cell into which the user pasted.
+    """
     parent = node.field
     report = PasteReport()
     rejected_cells: dict[int, list[tuple[int, str]]] = {}  # Row numbers and texts, by column index.
@@ -146,19 +152,19 @@ def add_rows(
     # Includes rows from another paste.
     rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, inputs)]))
     empty_rows = [row for row in rows[start[0] :] if _cells_are_empty(parent, row, columns, inputs)]
-    number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
+    last_new_row_number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
     names = NameIndex(parent, rows, inputs)
     filled_rows = list[str]()
     repeated_indexes = _lines_to_skip(parent, lines, columns, inputs, convert_cell, empty_rows=empty_rows)
     for line_index, line in enumerate(lines):
-        joined = _merge_cells(line.written, columns)
+        merged_cells = _merge_cells(line.written, columns)
         if (
-            duplicate_message := names.describe_duplicate(joined, columns)
+            duplicate_message := names.describe_duplicate(merged_cells, columns)
         ) is not None or line_index in repeated_indexes:
             report.repeated += 1
             report.remarks += filter(None, [duplicate_message])
             continue
-        if not any(cell for cell, column in zip(joined, columns, strict=False) if column):
+        if not any(cell for cell, column in zip(merged_cells, columns, strict=False) if column):
             message = _("“%(text)s” appears in no column of this list and was left out.", text=line.text)
             report.remarks += [] if is_running_number(line.text) else [message]
             continue
@@ -166,13 +172,13 @@ def add_rows(
             report.overflow.append(line)
             continue
         if not empty_rows:
-            number += 1
-            rows.append(f"n{number}")
+            last_new_row_number += 1
+            rows.append(f"n{last_new_row_number}")
         row = empty_rows.pop(0) if empty_rows else rows[-1]
         report.count += 1
         filled_rows.append(row)
-        report.remarks += names.add(joined, columns, rows.index(row) + 1)
-        for column_index, cell in enumerate(joined):
+        report.remarks += names.add(merged_cells, columns, rows.index(row) + 1)
+        for column_index, cell in enumerate(merged_cells):
             column = columns[column_index] if column_index < len(columns) else None
             field_inputs = convert_cell(column.in_row(parent, row), cell) if column and cell else {}
             inputs.update(field_inputs)
@@ -244,6 +250,7 @@ def _lines_to_skip(
             line_inputs.update(convert_cell(column, cell) if column and cell else {})
         inputs_per_line.append(line_inputs)
     repeated_indexes = find_repeated_lines(parent, inputs_per_line, inputs)
+    # In a paste of a single column, repeats are skipped only if every line is one.
     return (
         repeated_indexes
         if len(repeated_indexes) == len(lines) or any(len(line_inputs) > 1 for line_inputs in inputs_per_line)

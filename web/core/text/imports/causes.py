@@ -1,4 +1,8 @@
-"""Describes the findings of a file with one notice for each cause, which lists the affected rows."""
+"""Describes the findings of an imported file with one notice for each cause, which lists the affected rows.
+
+A finding is a problem that the file reader noticed, and `at` is its location. A `cause` in this module is a list of
+findings that have the same cause.
+"""
 
 from __future__ import annotations
 

@@ -43,6 +43,7 @@ def example_sentence(example: Example) -> str:
         "area": any_area_name(example.area) if example.area else example.place or _("Area not stated"),
         "period": period,
         "measure": example.measure or _("the unnamed measure"),
+        # In Thai, "ร้อยละ" (per cent) precedes the number.
         "value": f"{example.unit} {number}" if example.unit == "ร้อยละ" else f"{number} {example.unit}".rstrip(),
     }
     return str(_("%(area)s, %(period)s: %(measure)s was %(value)s", **placeholders))

@@ -1,4 +1,8 @@
-"""Describes how a file was read. The preview page and the command line share this wording."""
+"""Describes how an imported file was read. The preview page and the command line share this wording.
+
+The reader makes a "choice" for each aspect of a file, such as the meaning of a column or the unit of money. A choice's
+`subject` says which column, row or table it concerns. An uncertain choice becomes a question to the user.
+"""
 
 from __future__ import annotations
 
@@ -35,6 +39,7 @@ def choice_label(choice: InterpretationChoice) -> str:
     if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
         return f"{label} {subject}".strip()
     if choice.aspect is Aspect.UNIT:
+        # The subject is the unit that the file states, optionally preceded by a row number and a slash.
         subject, _slash, stated = subject.partition("/") if re.match(r"\d+/", subject) else ("", "", subject)
         stated = stated.removeprefix(f"{NONE}/")  # The name of a measure without a unit follows.
         label = label if stated in ("", NONE) else f"{label} ({stated})"

@@ -1,4 +1,7 @@
-"""The labels of the choices about a file and of their values."""
+"""Labels for the choices that determine how an imported spreadsheet is read, and for their values.
+
+An aspect is what a choice is about, such as the header rows, and its origin is how the value was determined.
+"""
 
 from __future__ import annotations
 
@@ -104,6 +107,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "mdy": _l("Month/day/year"),
     },
 }
+# The meanings that a column can have. `COLUMNS_BY_KIND` overrides them for one kind of list.
 COLUMNS: Final[Labels] = {
     "ignore": _l("Not imported"),
     "number": _l("Running number"),

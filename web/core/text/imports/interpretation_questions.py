@@ -1,4 +1,7 @@
-"""The questions about a file, by their reason. Each can use its facts, and `cell`, `subject`, `label` and `value`."""
+"""The questions that the user is asked when an imported file is ambiguous, by their reason code.
+
+The placeholders are filled with the question's facts, and with `cell`, `subject`, `label` and `value`.
+"""
 
 from __future__ import annotations
 

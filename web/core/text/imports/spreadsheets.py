@@ -1,4 +1,8 @@
-"""Messages for spreadsheet imports: why a file cannot be read, how to fix it, and the findings about its rows."""
+"""Messages for spreadsheet imports: why a file cannot be read, how to fix it, and the findings about its rows.
+
+A finding is a problem or assumption that the file reader reports. Its `code` selects the message, and its `kind` or
+`field` can select a more specific variant.
+"""
 
 from __future__ import annotations
 
@@ -256,13 +260,13 @@ def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[st
             describe_wrong_list_kind(file, str(error.facts["kind"]), str(detected_kind)),
             _("Nothing has been changed."),
         ]
-    limits = {"rows": f"{MAX_ROWS:,}", "columns": MAX_COLUMNS, "megabytes": MAX_FILE_BYTES // 1_000_000}
+    placeholders = {"rows": f"{MAX_ROWS:,}", "columns": MAX_COLUMNS, "megabytes": MAX_FILE_BYTES // 1_000_000}
     if error.reason in (UnreadableReason.NO_DATA, UnreadableReason.AMBIGUOUS_UNIT):
-        limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
+        placeholders |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
     remedies = [*map(_with_place, error.causes), str(remedy)]
     if problem := error.facts.get("problem"):
         remedies.insert(0, spending_message(problem, error.facts["text"]))
-    return [str(message) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
+    return [str(message) % {"file": file, **placeholders}, *remedies, _("Nothing has been changed.")]
 
 
 def describe_wrong_list_kind(file: str, expected_kind: str, detected_kind: str) -> str:
@@ -294,6 +298,7 @@ def describe_import_finding(finding: ReaderFinding) -> str:
     template = (
         _PERSONAL_DATA_IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     )
+    # The field "text" holds the text of an opinion.
     if finding.field == "text":
         template = _OPINION_MESSAGES.get(finding.code, template)
     elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.JOINED, Code.STRUCK_OUT):
@@ -311,6 +316,7 @@ def describe_import_finding(finding: ReaderFinding) -> str:
             Code.OTHER_PROVINCE: _IN_TITLE,
         }
         template = templates_by_code.get(finding.code, template)
+    # For a wrong total, append the stated and the calculated amount.
     if finding.stated:
         comparison = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
         return f"{str(template) % placeholders} ({comparison})"

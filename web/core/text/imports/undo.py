@@ -1,4 +1,4 @@
-"""Names the later work that prevents an undo, and its remedy."""
+"""Describes the later work that prevents an import from being undone, and what to do about it."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ def dependency_sentences(error: ImportInUse) -> list[str]:
     """Return one sentence with its remedy for each kind of dependent work."""
     names: dict[Use, list[str]] = {}
     for use, name in error.dependencies:
+        # A sealed (read-only) edition of a plan is named by its number, which needs no quotes.
         names.setdefault(use, []).append(name if use is Use.SEALED else f"“{name}”")
     sentences = [str(_USES[use]) % {"names": ", ".join(dependent_names)} for use, dependent_names in names.items()]
     if unlisted_count := error.count - len(error.dependencies):
