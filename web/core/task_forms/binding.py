@@ -124,9 +124,8 @@ class TaskForm:
             for form_field in self.schema.walk()
             if form_field.reference and form_field.name not in (typed or {})
         }
-        chosen = {kind: record for kind, record in (proposed or {}).items() if kind in unanswered_kinds} | dict(
-            chosen or {}
-        )
+        applicable_proposals = {kind: record for kind, record in (proposed or {}).items() if kind in unanswered_kinds}
+        chosen = applicable_proposals | dict(chosen or {})
         fields = [form_field for form_field in self.schema.walk() if chosen and form_field.reference in chosen]
         if chosen and fields:
             current_inputs = self._read(variables, typed).shown

@@ -184,7 +184,11 @@ def _asks_for_year(field: Field) -> bool:
     # "พ.ศ." means Buddhist Era, and "ปี" in the patterns means year.
     if field.unit not in {"", "พ.ศ."}:
         return False
-    return len(limits) > 1 or (_MENTIONS_YEAR if limits else _ENDS_AS_YEAR).search(caption) is not None
+    if len(limits) > 1:
+        return True
+    # Without any limit, the label has to be more explicit.
+    year_pattern = _MENTIONS_YEAR if limits else _ENDS_AS_YEAR
+    return year_pattern.search(caption) is not None
 
 
 def _read_checkbox(field_input: FieldInput) -> bool:

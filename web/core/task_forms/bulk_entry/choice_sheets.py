@@ -148,8 +148,8 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
             break
         # A line is a section heading, a header, a title, a continuation of the last entry, or a new entry.
         if inline_section := _split_inline_section(line, question):
-            section = inline_section[0]
-            previous_entry = SheetEntry(inline_section[1], columns, bool(columns), inline_section[0])
+            section, first_entry_line = inline_section
+            previous_entry = SheetEntry(first_entry_line, columns, bool(columns), section)
             sheet.entries.append(previous_entry)
         elif new_section := _section_answer(line, question) or (
             _section_from_bare_answer(line, lines[index + 1 : index + 2], question, bare=has_answer_headings)

@@ -43,12 +43,11 @@ class KnownValues:
             for parts, value in self.rows
             if any(_matches_name(pasted_part, part) for pasted_part in pasted_parts for part in parts)
         }
-        if (
-            not values
-            and (row := find_row_by_partial_name(pasted_parts, [" ".join(parts) for parts, _value in self.rows]))
-            is not None
-        ):
-            return self.rows[row][1]
+        if not values:
+            row_names = [" ".join(parts) for parts, _value in self.rows]
+            row = find_row_by_partial_name(pasted_parts, row_names)
+            if row is not None:
+                return self.rows[row][1]
         return values.pop() if len(values) == 1 else ""
 
 

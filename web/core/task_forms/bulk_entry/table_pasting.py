@@ -158,9 +158,8 @@ def add_rows(
     repeated_indexes = _lines_to_skip(parent, lines, columns, inputs, convert_cell, empty_rows=empty_rows)
     for line_index, line in enumerate(lines):
         merged_cells = _merge_cells(line.written, columns)
-        if (
-            duplicate_message := names.describe_duplicate(merged_cells, columns)
-        ) is not None or line_index in repeated_indexes:
+        duplicate_message = names.describe_duplicate(merged_cells, columns)
+        if duplicate_message is not None or line_index in repeated_indexes:
             report.repeated += 1
             report.remarks += filter(None, [duplicate_message])
             continue
