@@ -1,4 +1,6 @@
-"""A snapshot of the demo's database and files after a replay, which unpacks in a fraction of a second.
+"""A snapshot of the demo's generated database and files, which unpacks in a fraction of a second.
+
+It spares a new demo the replay, a script that creates the data by running the planning process.
 
 The data is never rewritten, so its audit chain, seals and deadlines stay valid. On a later day, the demo clock is set
 back to the snapshot's time instead. The snapshot neither contains nor depends on the secret key.
@@ -41,7 +43,7 @@ class DemoSnapshot:
     """An intact snapshot that was created by the current code."""
 
     created_at: dt.datetime
-    site: str  #: The site URL in the sealed documents.
+    site: str  # The site URL that is printed in the demo's documents.
     database: bytes
     files: dict[str, bytes]  #: By path in the data folder.
 

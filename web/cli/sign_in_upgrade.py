@@ -10,7 +10,10 @@ from web.organization.accounts.credentials import auth_time, subject_hashes
 
 
 def upgrade_sign_in(settings: Settings, *, from_revision: str | None = None) -> None:
-    """Bring account links and provider exceptions up to date. Running it again does no harm.
+    """Bring the data for single sign-on up to date. Running it again does no harm.
+
+    This records which identity providers may omit the `auth_time` claim, and hashes the citizen numbers in linked
+    accounts.
 
     Raises:
         DatabaseUnavailable: The database is not at the newest revision.

@@ -103,6 +103,7 @@ def command(*, with_parent: bool) -> None:
 
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
+    """Return the periodic housekeeping functions, which the worker calls after each poll."""
     from web.administration.privacy.worker import DailyPurge
     from web.core.composition import file_store
     from workflows.deadlines.analytics import Refresher
@@ -128,6 +129,7 @@ def _search_indexer(engine: ProcessEngine, settings: Settings) -> Runner:
 
 
 def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
+    """Return the runners of long background jobs, such as indexing, printing and imports."""
     from web.administration.audit.anchors.delivery import Deliveries
     from web.administration.audit.verification import Verifier
     from web.core.composition import file_store
@@ -162,6 +164,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
 
 
 def _scheduled_jobs(settings: Settings) -> list[Duty]:
+    """Return the jobs that the engine runs when they are due. The engine calls such a job a `Duty`."""
     from engine import SigningKey
     from web.administration.audit.anchors.worker import Anchoring
     from web.organization.accounts.authentication.worker import PasswordRequests

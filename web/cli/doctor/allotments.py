@@ -1,4 +1,7 @@
-"""Checks that no allotment letter counts more than once."""
+"""Checks that no allotment letter counts more than once in the budget ledger.
+
+An allotment letter officially gives budget to a province or recalls it. Amounts are in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 

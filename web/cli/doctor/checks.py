@@ -52,6 +52,7 @@ _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
 
 def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[DoctorFinding]:
     """Check an installation with the permissions of the current system account."""
+    # `own_file` is the installation's settings file, unless that is the machine's default one.
     own_file = settings.own_file
     for finding in _run_checks(settings, file):
         yield (
@@ -81,6 +82,7 @@ def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[Docto
     if file is not None:
         yield from nginx_logs()
     checks = [partial(check, settings) for check in _MACHINE_CHECKS]
+    # The check "told" has a finding only if the administrators' addresses could be read from the database.
     checks.append(
         partial(mail.mail, settings, knows_receivers=any(finding.check == "told" for finding in database_findings))
     )

@@ -232,6 +232,7 @@ def _check_job_queue(earliest: dt.datetime | None, due: int, now: dt.datetime) -
 
 
 def _check_stuck_work(read: UnitOfWork, settings: Settings) -> DoctorFinding:
+    """Count incidents, tasks that nobody can take or sign, and other tasks that nobody attends to."""
     incidents = read.incidents.count()
     blocked_task_ids = [
         pending_step.task_id
@@ -280,10 +281,10 @@ def _check_report_recipients(session: Session, now: dt.datetime) -> DoctorFindin
 
 def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
     """Check for notifications that are rejected, abandoned or delayed."""
-    dead = count_dead(session)
+    abandoned_count = count_dead(session)
     since = waiting_since(session, now)
     delay = now - since if since is not None else dt.timedelta()
-    facts = {"dead_letters": dead, "oldest_waiting_seconds": round(delay.total_seconds())}
+    facts = {"dead_letters": abandoned_count, "oldest_waiting_seconds": round(delay.total_seconds())}
     refused, trouble = count_refused_deliveries(session)
     if refused:
         message = _l(
@@ -292,8 +293,8 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
             why=LazyString(describe_delivery_failure, trouble),
         )
         return warning("messages", message, refused=refused, **facts)
-    if dead:
-        message = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=dead)
+    if abandoned_count:
+        message = _l("Undelivered messages: %(count)s. See the page “Sent messages”.", count=abandoned_count)
         return warning("messages", message, **facts)
     if delay > _MAX_MESSAGE_DELAY:
         minutes = int(delay.total_seconds() // 60)
@@ -303,6 +304,7 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
 
 
 def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
+    """Check that anchors (signed checkpoints of the audit log) are made and sent out on time."""
     latest = latest_anchor_at(session)
     has_new_entries = is_anything_new(session)
     age = now - latest if latest is not None else None

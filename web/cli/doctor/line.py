@@ -1,4 +1,4 @@
-"""Checks the token and the monthly quota of the LINE account, without sending a message."""
+"""Checks the token and the monthly quota of the LINE messenger account, without sending a message."""
 
 from __future__ import annotations
 

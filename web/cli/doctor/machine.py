@@ -211,7 +211,7 @@ def push(settings: Settings) -> DoctorFinding:
 
 
 def anchors_key(settings: Settings) -> DoctorFinding:
-    """Check that the audit signing key is usable and that no other account can read it."""
+    """Check the key that signs the audit log's checkpoints (anchors). It must be usable and private."""
     if settings.audit_key is None:
         return warning(
             "anchors_key",

@@ -1,4 +1,4 @@
-"""Checks that signed documents get the office seal."""
+"""Checks the office key, with which the installation digitally signs ("seals") PDFs."""
 
 from __future__ import annotations
 

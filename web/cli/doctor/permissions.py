@@ -20,7 +20,7 @@ _CERTIFICATE_VARIABLES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLRO
 def check_access(check: str, path: Path, *, own: bool = False) -> DoctorFinding | None:
     """Return a finding if the current account may not use an existing path, and otherwise None.
 
-    Set `own` for paths that the account should own: private keys, and folders to which it writes.
+    Set `must_own` for paths that the account should own: private keys, and folders to which it writes.
     """
     command = permission_fix_command(path, as_owner=own)
     if not command:

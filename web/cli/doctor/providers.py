@@ -31,7 +31,10 @@ def check_providers(settings: Settings) -> Iterator[DoctorFinding]:
 
 
 def single_sign_on(session: Session, settings: Settings) -> Iterator[DoctorFinding]:
-    """Report claims that a provider may omit, and links that are not hashed or cannot be used."""
+    """Report token claims that a provider may omit, and problems with linked accounts.
+
+    A link ties a user to their ID at a provider. An ID that is a citizen number must be stored as a keyed hash.
+    """
     for provider in settings.sign_in_providers:
         if not auth_time.is_required(session, provider):
             message = _l(

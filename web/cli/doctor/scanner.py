@@ -30,6 +30,7 @@ def virus_scanner(settings: Settings) -> DoctorFinding:
 
 
 def _check_detection(scanner: ClamAv, settings: Settings) -> DoctorFinding:
+    """Check the scanner with test files that it should detect. `PASSED` means that it let one through."""
     limit = settings.largest_file
     if try_size(scanner, _SMALL_FILE_BYTES) is ScannerVerdict.PASSED:
         message = _l(

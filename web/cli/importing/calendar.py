@@ -1,4 +1,7 @@
-"""`saanphaen calendar`: manage holidays. Every change recalculates the open due dates."""
+"""`saanphaen calendar`: manage holidays. Every change recalculates the open due dates.
+
+A holiday with `until` set is a placeholder whose date has not been announced yet.
+"""
 
 from __future__ import annotations
 
@@ -164,6 +167,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     from workflows.imports.readers.formats.format_detection import load_file
     from workflows.organization.geography import areas_of_code
 
+    # Raises an error for an unknown area.
     areas_of_code(area)
     with use_language("en"), open_installation() as engine, engine.reading() as read:
         cells = open_holidays(load_file(file))
@@ -178,6 +182,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
         holiday = row.holiday
         location = f"{row.sheet}, line {row.number}".lstrip(", ")
         if holiday is None or row.trouble is not None:
+            # These rows are skipped deliberately, so they do not count as unreadable.
             if row.trouble not in {
                 HolidayProblem.WORKED,
                 HolidayProblem.REPEATED,

@@ -1,4 +1,8 @@
-"""The options that correct how a file is read. All commands that read or import a list share them."""
+"""The options that correct how a file is read. All commands that read or import a list share them.
+
+The reader makes choices, such as which rows are headings, and asks a question when it is unsure. A choice's key has the
+form `ASPECT[:SUBJECT][@SHEET]`, such as `column:C@Sheet1`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""`saanphaen content`: import, show, compare and export the content of plans."""
+"""`saanphaen content`: import, show, compare and export the content of plans.
+
+An edition is a numbered version of a plan, which is sealed (frozen) when it is submitted. A proposal lists what an
+import changes. A manuscript is a document that is ready to be rendered.
+"""
 
 from __future__ import annotations
 
@@ -244,7 +248,7 @@ def _load_edition(plan: str, edition: int | None) -> EditionContent:
         return edition_content(read, plan, edition)
 
 
-def _export_forms(plan: str, edition: int | None, form: str) -> bytes:
+def _export_forms(plan: str, edition: int | None, file_format: str) -> bytes:
     """Return the stored document with the edition's official forms, or render it if there is none."""
     from web.cli.context import open_installation, read_settings
     from workflows.plans.content.queries import content_file
@@ -254,13 +258,13 @@ def _export_forms(plan: str, edition: int | None, form: str) -> bytes:
     with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
         site = read_settings().printed_site_url
-        document = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+        document = stored_document_or_manuscript(read.session, file, Format(file_format), site=site, now=read.now)
     if isinstance(document, bytes):
         return document
-    return document.print(Format(form), _report_render_error)[0]
+    return document.print(Format(file_format), _report_render_error)[0]
 
 
-def _export_book(plan: str, edition: int | None, form: str) -> bytes:
+def _export_book(plan: str, edition: int | None, file_format: str) -> bytes:
     """Return the edition's stored plan book, or render it if there is none."""
     from web.cli.context import open_installation, read_settings
     from web.core.composition import file_store
@@ -272,10 +276,10 @@ def _export_book(plan: str, edition: int | None, form: str) -> bytes:
         file = content_file(read, plan, edition)[1]
         site = read_settings().printed_site_url
         manuscript = book_manuscript(read.session, file, site=site, now=read.now)
-        stored_book = read_stored_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
+        stored_book = read_stored_book(read.session, file, BookFormat(file_format)) if manuscript.imprint.code else None
     return (
         stored_book
-        or manuscript.print_book(_report_render_error, files=file_store(read_settings()))[0][BookFormat(form)]
+        or manuscript.print_book(_report_render_error, files=file_store(read_settings()))[0][BookFormat(file_format)]
     )
 
 
@@ -333,6 +337,7 @@ def _import_list(
 
     with open_installation() as engine:
         with engine.reading() as read:
+            # The frame holds the plan's unit and years, against which the list is read.
             frame = frame_for_list(read, plan)
             reader = ListReader(frame, kind)
             parsed = read_rows(read.session, reader, open_file(content), choices, office=frame.unit, dry_run=dry_run)

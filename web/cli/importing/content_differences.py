@@ -1,4 +1,7 @@
-"""Prints the output of `saanphaen content diff` as text or JSON."""
+"""Prints the output of `saanphaen content diff`, which compares two editions of a plan, as text or JSON.
+
+A redline is the word-by-word difference of one object, such as a project. Amounts are in satang (1/100 baht).
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Prints the reports of `saanphaen content` on imports and editions, as text or JSON."""
+"""Prints the reports of `saanphaen content` on imports and editions, as text or JSON.
+
+A proposal lists what an import changes in a plan, and `proposal.after` is the resulting content. A guess is a name in
+the file that only resembles a known one. A finding is a problem that an automatic check found. An edition is a numbered
+version of a plan, which is sealed (frozen) when it is submitted.
+"""
 
 from __future__ import annotations
 
@@ -171,6 +176,7 @@ def print_edition(
 
 
 def _registration_as_json(registered: RegisteredPlan) -> Mapping[str, object]:
+    """Return how a plan that was approved on paper was entered into the application."""
     return {
         "letter": registered.registration.letter,
         "approved_on": registered.registration.approved_on.isoformat(),

@@ -1,4 +1,7 @@
-"""`saanphaen data`: imports statistical tables into a catalogue, and exports its values."""
+"""`saanphaen data`: imports statistical tables into a province's catalogue, and exports its values.
+
+A jump is a value that differs more than tenfold from a stored one, which suggests a wrong unit.
+"""
 
 from __future__ import annotations
 

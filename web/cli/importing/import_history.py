@@ -112,6 +112,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
     if not dry_run:
         with engine.unit_of_work() as uow:
             submit(uow, change)
+        # Removing holidays queues a recalculation of due dates. Run all its batches now.
         has_more = isinstance(change, UndoHolidayImport)
         while has_more:
             with engine.unit_of_work() as uow:

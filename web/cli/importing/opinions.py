@@ -59,6 +59,7 @@ def rounds(*, as_json: bool, language: str | None) -> None:
     with open_installation() as engine, engine.reading() as read:
         consultation_rounds = all_rounds(read.session)
         counts = progress(read.session, [round_.id for round_ in consultation_rounds], [])
+        # `progress` gives (answered, total), and the rows show the total first.
         rows = [
             (round_.key, round_.document.title, round_.takes_opinions, *counts[round_.id][::-1])
             for round_ in consultation_rounds
@@ -142,6 +143,7 @@ def import_(
             _print_review(review)
             outcome = _("Nothing has been changed.") if dry_run else _("The list has been imported into the register.")
             print_line(f"{key}: {outcome}")
+    # "left" counts the rows that could not be imported.
     click.get_current_context().exit(1 if review.counts["left"] else 0)
 
 

@@ -1,4 +1,8 @@
-"""`saanphaen people`: import people and offices into the staff register."""
+"""`saanphaen people`: import people and offices into the staff register.
+
+A proposal lists what a staff list would change. Its `terms` are appointments to positions, `whys` holds the reason for
+each rejected row by index, and `gone` lists the current appointments that the list lacks.
+"""
 
 from __future__ import annotations
 
@@ -114,6 +118,7 @@ def _import_staff(
 
         def preview(choice: StaffImportChoices) -> StaffImportProposal:
             with engine.reading() as reading:
+                # `may=bool` is a permission check that allows everything, because the operator has full rights.
                 return preview_staff_import(
                     reading.session, staff_list, province_code, choice, may=bool, now=reading.now
                 )

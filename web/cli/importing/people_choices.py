@@ -81,6 +81,7 @@ def _rows_of_person(name: str, lines: Sequence[StaffLine], flag: str) -> list[in
 def _secretary_answer(name: str, proposal: StaffImportProposal) -> str:
     """Return the answer that appoints the named person as secretary, or an empty string if the post is filled."""
     numbers = {*_matching_rows(name, proposal.lines)}
+    # A term is a proposed appointment, and `who` is its person. An option names a known person or a row of the list.
     terms = [term for term in proposal.terms if not numbers.isdisjoint(term.who.lines)]
     people = {person for person, known_name in proposal.known.items() if name_key(known_name) == name_key(name)}
     people |= {term.who.person.id for term in terms if term.who.person}

@@ -1,4 +1,8 @@
-"""The `saanphaen read` command, which prints what would be imported from an office's list and stores nothing."""
+"""The `saanphaen read` command, which prints what would be imported from an office's list and stores nothing.
+
+Each reader returns the rows (`lines`), warnings about them (`findings`) and an interpretation. That records how the
+file was read, such as which rows are headings, and the questions on which the reader is unsure.
+"""
 
 from __future__ import annotations
 
@@ -245,6 +249,7 @@ def _preview_list(
     from workflows.organization.geography import areas_of_code
 
     if province is not None:
+        # Raises an error for an unknown province.
         areas_of_code(province)
     metadata = {"kind": kind, "province": province}
     with use_language(language):

@@ -1,4 +1,8 @@
-"""Prints how a file was read, as text or as JSON."""
+"""Prints how an imported file was read, as text or as JSON.
+
+An interpretation holds the reader's choices (such as what a column means), each row's role (such as data or total),
+checks against the totals that the file states, and questions about uncertain choices.
+"""
 
 from __future__ import annotations
 

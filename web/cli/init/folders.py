@@ -34,6 +34,7 @@ def default_account(settings: Path) -> str:
 
     Only the machine's default installation gets a dedicated account. Others run as root.
     """
+    # `MACHINE` is the path of the default installation's settings file.
     return _DEFAULT_ACCOUNT if settings == MACHINE else getpwuid(0).pw_name
 
 
@@ -151,7 +152,7 @@ def write_settings(path: Path, text: str, account: struct_passwd) -> None:
 
 
 def make_audit_key(path: Path, account: struct_passwd) -> bool:
-    """Create the key pair that signs audit anchors. Return False if the key already exists.
+    """Create the key pair that signs checkpoints of the audit log. Return False if the key already exists.
 
     Raises:
         InstallationRefused: The key exists, but the service may not read it.

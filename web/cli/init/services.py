@@ -44,6 +44,7 @@ def write_services(
         units: The folder for systemd units. None selects the system's folder, and an empty string writes no units.
         report_file: Called for each file.
     """
+    # `MACHINE` is the path of the default installation's settings file.
     is_default = units is None and path == MACHINE and os.geteuid() == 0
     if is_default and service_files.UNITS.is_dir():
         units = str(service_files.UNITS)

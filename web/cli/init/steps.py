@@ -63,6 +63,7 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
     from_environment = settings_from_environment(os.environ)
     if is_new:
         folders.ensure_creatable(path)
+        # `MACHINE` is the path of the default installation's settings file.
         is_default = path == MACHINE
         choices = ask_installation_choices(
             interview, default_data_dir=_DEFAULT_DATA_DIR if is_default else path.parent / "data"
@@ -89,7 +90,7 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
     asks_scope = (is_new and existing_administrator is None and interview.asks) or interview.flag_value(
         "serves"
     ) is not None
-    serves = ask_scope(interview) if asks_scope else None
+    served_unit = ask_scope(interview) if asks_scope else None
 
     # Writing starts here. Each step is atomic.
     for folder in choices.folders:
@@ -103,7 +104,7 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
         is_new_key = folders.make_audit_key(settings.audit_key, service)
         _report_file(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
     start_command = write_services(path, settings, account=service.pw_name, units=units, report_file=_report_file)
-    _initialise_and_invite(path, settings, service, new_administrator, start=start_command, serves=serves)
+    _initialise_and_invite(path, settings, service, new_administrator, start=start_command, serves=served_unit)
 
 
 def _initialise_and_invite(
@@ -125,9 +126,9 @@ def _initialise_and_invite(
             deployed = deploy_missing(engine)
             if new_administrator is not None:
                 make_administrator(engine, new_administrator)
-            admission = invite_administrator(engine, settings)
+            invitation = invite_administrator(engine, settings)
             name = find_administrator(engine)
-            login = "" if admission is None else logins_of(engine, admission)
+            login = "" if invitation is None else logins_of(engine, invitation)
             with engine.reading() as read:
                 has_report_recipient = not settings.smtp_url or bool(
                     addresses_of_administrators(read.session, read.now)
@@ -165,21 +166,22 @@ def _initialise_and_invite(
         )
     if not has_report_recipient:
         click.echo(NO_ADMINISTRATOR_EMAIL)
-    if admission is None and not has_report_recipient:
+    if invitation is None and not has_report_recipient:
         click.echo(_("Administrator: %(name)s, who has signed in before.", name=name))
         return
-    if admission is None:
+    if invitation is None:
         click.echo(_("Administrator: %(name)s, who has signed in before. There is nothing left to do.", name=name))
         return
     click.echo(_("Administrator: %(name)s, who signs in as %(login)s", name=name, login=login))
-    until = long_date(admission.ends_at)
+    until = long_date(invitation.ends_at)
     click.echo(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
-    click.echo(one_time_link_url(admission.token, site))
+    click.echo(one_time_link_url(invitation.token, site))
 
 
 def _make_office_key(seal: OfficeSeal) -> None:
+    """Create the key with which the installation digitally signs PDFs, unless it exists."""
     is_new = not seal.key_file.exists()
     if is_new:
         seal.create(operator=operator_name())

@@ -84,6 +84,7 @@ def units_of(service: Service) -> dict[str, str]:
             service, "Saanphaen, a backup", backup, extra_folders=[service.backups]
         )
         units["saanphaen-backup.timer"] = _TIMER.format(description="a backup every night", time=BACKUP_AT)
+    # Exit status 3 means that there are only warnings.
     health_check = f"Type=oneshot\nSuccessExitStatus=3\nExecStart={program} doctor --quiet --mail --language th"
     units["saanphaen-doctor.service"] = _unit(service, "Saanphaen, what is wrong", health_check)
     units["saanphaen-doctor.timer"] = _TIMER.format(description="a look over everything every morning", time=DOCTOR_AT)

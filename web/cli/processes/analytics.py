@@ -95,6 +95,7 @@ def export(*, process: str, file: Path, file_format: str | None, **filters: Any)
 def _open_history(
     process: str, *, version: int | None, cycle: str, region: str, unit: str
 ) -> Iterator[tuple[UnitOfWork, Selection]]:
+    """Update the analytics, then yield a read transaction and a selection that may see all plans."""
     from web.cli.context import open_installation
     from workflows.deadlines.analytics import Selection, refresh
     from workflows.plans.access.visibility import NATION, Sight

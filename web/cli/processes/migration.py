@@ -1,4 +1,4 @@
-"""`saanphaen migration preview`: what a migration would do to each running instance."""
+"""`saanphaen migration preview`: what moving to another process version would do to each running instance."""
 
 from __future__ import annotations
 

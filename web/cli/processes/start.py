@@ -1,4 +1,4 @@
-"""`saanphaen start`: start a case of a custom process."""
+"""`saanphaen start`: start a case, which is an instance of a process that is not about a plan."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""`saanphaen validate`: report every problem that would prevent a deployment, without using a database."""
+"""`saanphaen validate`: report every problem that would prevent a deployment, without using a database.
+
+The engine calls its validation the "gate". A bundle is a set of diagrams, forms and decisions deployed together.
+"""
 
 from __future__ import annotations
 

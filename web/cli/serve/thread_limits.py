@@ -24,7 +24,7 @@ _MAX_COMPUTING: Final = 64  # extra threads for CPU-heavy requests that use or w
 class ThreadLimiter:
     """WSGI middleware that adjusts the number of threads.
 
-    With `in_turn`, requests run one at a time. CPU-heavy requests and long polls get extra threads.
+    With `one_at_a_time`, requests run in sequence. CPU-heavy requests and long polls get extra threads.
     """
 
     def __init__(

@@ -47,7 +47,7 @@ def _render_a_task(app: Flask, process_id: str) -> None:
 
 
 def _owner_of(read: Reading, task: Task) -> SignedIn | None:
-    """Return somebody who holds a position that may do the task."""
+    """Return a user, signed in with a position (`capacity`) that may do the task."""
     for holder in holders_of_any(read.session, task.candidate_groups, read.now):
         capacities = tuple(directory().capacities_of(read.session, holder.person, read.now))
         for capacity in capacities:

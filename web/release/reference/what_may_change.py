@@ -1,4 +1,7 @@
-"""Lists what is fixed in each shipped process, and why."""
+"""Lists, for the manual, what administrators cannot change in each built-in process, and why.
+
+A process's contract states the actions that every customised version must keep.
+"""
 
 from __future__ import annotations
 
@@ -52,4 +55,5 @@ def _name(step: Element) -> str:
 
 def _english(text: str) -> str:
     line = " ".join(text.split())
+    # `SHIPPED` holds the built-in English translations of Thai names.
     return SHIPPED.find(line) or line

@@ -60,6 +60,7 @@ class FastForward:
         return True
 
     def _last_escalation(self) -> int | None:
+        """Return the ID of the newest notification that told a superior of an overdue task."""
         escalations = select(Notification.id).where(Notification.kind == MessageKind.OVERDUE_BELOW)
         with self._engine.reading() as read:
             return read.session.scalar(escalations.order_by(Notification.id.desc()).limit(1))
@@ -84,6 +85,7 @@ class FastForward:
             for session in uow.session.scalars(active):
                 session.last_seen_at += by
                 session.expires_at += by
+            # A `WorkerSign` is a worker's heartbeat.
             for worker in uow.session.scalars(select(WorkerSign)):
                 worker.seen_at += by
         self._clock.advance(by)

@@ -90,6 +90,7 @@ def read_email(read: Reading, file: Path) -> Email:
         sent_at=message["Date"].datetime,
         address=address,
         person=person,
+        # Of several positions, prefer the one to which the notification was addressed.
         position=max(positions, key=lambda capacity: not groups.isdisjoint(capacity.groups), default=None),
         body=body,
         is_escalation=any(notification.kind == MessageKind.OVERDUE_BELOW for notification in notifications),
@@ -139,6 +140,7 @@ def advance() -> Response:
         if target == "day":
             forward.to_next_working_day()
         elif not forward.to_next_escalation():
+            # "due" is the style of a warning.
             flash(_("No deadline is about to escalate. Complete a task to start a new deadline."), "due")
     return redirect(url_for("demo.mailbox"), code=303)
 
