@@ -87,9 +87,8 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
         check_database_usable(choices.database_url)
         existing_administrator = _administrator_in(choices.database_url)
     new_administrator = ask_administrator(interview) if existing_administrator is None else None
-    asks_scope = (is_new and existing_administrator is None and interview.asks) or interview.flag_value(
-        "serves"
-    ) is not None
+    has_scope_flag = interview.flag_value("serves") is not None
+    asks_scope = (is_new and existing_administrator is None and interview.asks) or has_scope_flag
     served_unit = ask_scope(interview) if asks_scope else None
 
     # Writing starts here. Each step is atomic.
