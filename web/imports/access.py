@@ -1,4 +1,7 @@
-"""The access rules of the shared import routes. A stored import has the permissions of its feature's routes."""
+"""Declares who may use the shared import routes, for the access table.
+
+A stored import has the permissions of its feature's routes. An import that does not exist (`UNKNOWN`) gives a 404.
+"""
 
 from __future__ import annotations
 

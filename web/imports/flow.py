@@ -1,4 +1,8 @@
-"""The steps of an import that change something: upload, correct and apply."""
+"""The steps of a file import that change something: upload, correct and apply.
+
+An upload is stored as a preview. The user corrects how it is read with choices, such as the meaning of a column.
+Applying the import remembers these choices for the office's next file.
+"""
 
 from __future__ import annotations
 
@@ -136,6 +140,7 @@ def apply(importer: Importer, import_id: int, back: str = "") -> Response:
     except (PreviewOutdated, QuestionsOpen) as error:
         with reading() as read:
             if importer.find(read, import_id).is_preview:  # Otherwise a double click has already applied it.
+                # "due" is the flash style for a warning.
                 flash(refusal_of(importer, error), "due")
     return redirect(back or importer.url(import_id), code=303)
 

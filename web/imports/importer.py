@@ -50,6 +50,7 @@ class Importer(ABC):
     # The maximum number of rows in one import.
     most_rows: ClassVar[int] = 5_000
 
+    # Identifies the target of the import, such as a plan's id or a province's code.
     scope: str
     only_own: bool = False
     """Whether the user sees only the files that they have uploaded."""
@@ -124,7 +125,7 @@ class TableImporter(Importer):
     """An import of rows. Its preview shows the sheet, where the user can correct how it is read."""
 
     province: str = ""
-    """The unit whose areas the preview offers."""
+    """The code of the province or cluster whose areas the preview offers."""
     table_kinds: ClassVar[Mapping[str, LazyString]] = {}
     """The labels of the kinds of table, if the user can choose between several."""
 
@@ -152,5 +153,6 @@ class TableImporter(Importer):
 
 
 def current_user_office() -> str:
-    """Return the unit for which the signed-in person acts."""
+    """Return the code of the office in which the signed-in person is currently working."""
+    # The capacity is the person's current position (a role at an office), with an optional "#" suffix.
     return split_group(current_user.actor.capacity.partition("#")[0])[1]

@@ -40,11 +40,11 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
     """Render the upload form with the recent imports."""
     with reading() as read:
         page = importer.form(read)
-        by = _uploader_filter(importer)
+        uploaded_by = _uploader_filter(importer)
         recent_page = offset_page(
-            "page", count_imports(read.session, importer.kind, importer.scope, by=by), size=RECENT_PAGE_SIZE
+            "page", count_imports(read.session, importer.kind, importer.scope, by=uploaded_by), size=RECENT_PAGE_SIZE
         )
-        recent = recent_imports(read.session, importer.kind, importer.scope, by=by, offset=recent_page.offset)
+        recent = recent_imports(read.session, importer.kind, importer.scope, by=uploaded_by, offset=recent_page.offset)
         return render_template(
             page.template,
             importer=importer,

@@ -1,4 +1,9 @@
-"""The sheet preview, which is the same for every kind of list. Its templates are `imports/_sheet*.html`."""
+"""The view model of the import preview that shows the uploaded sheet and how it was read.
+
+A choice is one decision of the reader, such as a column's meaning or the unit of money, and its aspect is its kind. The
+user can correct any choice, and must answer the doubtful ones (questions). Choices from the office's earlier files are
+remembered. The templates are `imports/_sheet*.html`.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +41,7 @@ _ALWAYS_SHOWN: Final = (
     Aspect.DATE_ORDER,
     Aspect.SHORT_YEARS,
 )
+# Choice values that are not worth showing: no value, or the usual decimal point.
 _ORDINARY: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
 
@@ -57,8 +63,10 @@ class SheetPreview:
     opened: OpenedFile
     interpretation: Interpretation
     choices: Choices
+    # The kind of table, such as "projects" or "staff".
     kind: str
     url: str
+    # The URL to which corrections are posted.
     action: str
     year: int
     """The current year. A column can be assigned to the years around it."""
@@ -124,6 +132,7 @@ class SheetPreview:
     def period_url(self) -> str:
         """The URL of the first field that sets a missing period, if there is one."""
         for choice in self.interpretation.choices:
+            # An empty value or "none" means that the period is missing.
             if choice.aspect is Aspect.PERIOD and choice.value in _ORDINARY:
                 query: Query = {
                     "sheet": self._sheet_number(choice.sheet),

@@ -1,6 +1,7 @@
-"""The form fields of the sheet preview.
+"""The form fields with which a user corrects how an imported sheet is read.
 
-Each field is named `choice:<key>`. An empty value accepts the reader's proposal.
+Each field edits one choice, such as a column's meaning, and is named `choice:<key>`. An empty value accepts the
+reader's proposal. A `Window` is the part of the sheet that the page shows.
 """
 
 from __future__ import annotations
@@ -47,9 +48,12 @@ class SubmittedChoices:
     choices: Choices
     """All choices with which to read the file again."""
     next_url: str
+    # Whether to delete the office's remembered choices for such files.
     forget: bool = False
     errors: Mapping[str, str] = field(default_factory=dict)  # by the key of a choice
+    # The submitted text of each input, by name.
     entries: Mapping[str, str] = field(default_factory=dict)
+    # The query parameters that select the visible part of the sheet.
     window: Mapping[str, str] = field(default_factory=dict)
 
 
@@ -60,10 +64,14 @@ class ChoiceField:
     choice: InterpretationChoice
     id: str
     label: str
+    # The label of the current value.
     text: str
+    # The label that says where the value came from, such as the file or the user.
     origin: str
+    # Whether the user has set the value.
     is_chosen: bool
     options: Mapping[str, str]
+    # The text with which the input is filled.
     entry: str
     error: str
 

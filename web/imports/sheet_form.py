@@ -1,6 +1,7 @@
-"""Turns a submitted form of the sheet preview into the choices with which the file is read again.
+"""Turns a submitted form of the import preview into the choices with which the file is read again.
 
-A user enters an area by its name, and may enter only rows that exist in the sheet.
+A choice is a correction such as a column's meaning or the table's range. A user enters an area by its name, and may
+enter only rows that exist in the sheet.
 """
 
 from __future__ import annotations
@@ -67,6 +68,7 @@ def _check_rows(sheet: SheetPreview, name: str | None, value: str) -> None:
 
 def submit(sheet: SheetPreview, form: Mapping[str, str]) -> SubmittedChoices:
     """Return the choices after a form, or its errors. Choices that the form does not name are kept."""
+    # The buttons discard all corrections, or accept or delete those remembered from earlier files.
     match form.get("act"):
         case "reset":
             return SubmittedChoices(choices={}, next_url=sheet.url)
@@ -112,7 +114,10 @@ def _field(sheet: SheetPreview, key: str) -> ChoiceField:
 
 
 def _merge_choices(sheet: SheetPreview, changes: Mapping[str, str]) -> dict[str, str]:
-    """Apply changes. A difference that was accepted on a sheet is asked about again when that sheet is corrected."""
+    """Return the sheet's choices with the changes applied. An empty value removes a choice.
+
+    If the user had accepted a wrong total on a sheet, correcting that sheet withdraws the acceptance.
+    """
     corrected = {name for aspect, _subject, name in map(split_key, changes) if aspect is not Aspect.MISMATCH}
     retained = {}
     for key, value in sheet.choices.items():

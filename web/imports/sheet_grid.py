@@ -15,6 +15,7 @@ from workflows.imports.readers.sheets import CellRange, MarkKind, Sheet, SheetRo
 _MAX_TEXT_LENGTH: Final = 80
 _MAX_TITLE_LENGTH: Final = 500  # A title or note can state its unit or total at the end.
 _GROUPED_FROM: Final = 10_000  # Years keep their four digits together.
+# Later years are already in the Buddhist Era.
 _LAST_COMMON_YEAR: Final = 2399
 
 
@@ -25,6 +26,7 @@ class SheetGridCell:
     area: CellRange
     text: str
     is_number: bool
+    # Set if the cell is struck out or invisible in the file.
     mark: MarkKind | None
     rowspan: int
     colspan: int

@@ -1,4 +1,7 @@
-"""Compares the count and the total that a file states with what was read from it."""
+"""Summarises, for an import preview, how a file's own count and total compare with what was read.
+
+Each `Check` holds a figure that the file states and the same figure computed from the rows (`read`).
+"""
 
 from __future__ import annotations
 

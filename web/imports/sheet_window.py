@@ -1,4 +1,7 @@
-"""Selects the part of a file that the preview shows: one sheet, one page of its rows and one of its columns."""
+"""Selects the part of a file that the import preview shows: one sheet, and a page of its rows and columns.
+
+The rows can be filtered by their role, such as data or rejected.
+"""
 
 from __future__ import annotations
 
@@ -49,6 +52,7 @@ class Window:
 
         rows = [row for row in sheet.rows if self.role in (None, self.roles[row.number])]
         columns = visible_columns(sheet)
+        # The cell to which a link points, which decides the default pages.
         self.target = _parse_target_cell(query.get("sheet_cell", ""), columns)
         self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS, query, self.target.row)
         self.column_page = _page("sheet_columns", columns, COLUMNS, query, self.target.column)

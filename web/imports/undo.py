@@ -45,6 +45,7 @@ _LABELS = {
 
 def confirmation_page(importer: Importer, import_id: int) -> str:
     """Render what an undo would change, or the work that prevents it."""
+    # This transaction is rolled back, so nothing changes.
     with trying() as trial_run:
         stored = importer.find(trial_run, import_id)
         command = undo_command(stored)
@@ -94,6 +95,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
     waiting = select(ChangeRequest.id).filter_by(
         state=RequestState.WAITING, kind=command.kind, payload=payload_of(command)
     )
+    # `covers` is empty for commands that never need two-person approval.
     is_waiting = command.covers and read.session.scalar(waiting.limit(1))
     return str(_("A request to undo this import is waiting for approval.")) if is_waiting else ""
 
@@ -113,6 +115,7 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
     )
 
 
+# Register the labels for the list of changes, and every undo command, with the approval pages.
 value_kind("undo_label", lambda _read, code: _LABELS[code])
 for _command in UNDO_COMMANDS:
     present_undo(_command)

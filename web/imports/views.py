@@ -59,6 +59,7 @@ def correct(import_id: int) -> Response | tuple[str, int]:
     except ReadingRefused as refused:
         return import_page(importer, import_id, errors=refused.args), 422
     except PreviewOutdated as error:
+        # "due" is the flash style for a warning.
         flash(specific_error_message(error), "due")
         return redirect(importer.url(import_id), code=303)
 

@@ -1,4 +1,9 @@
-"""Reads a table for an import: applies remembered and given choices, and masks the cells that are stored."""
+"""Reads a table for an import, and masks personal data in the cells that are stored.
+
+A choice is a decision on how to read the file, such as the meaning of a column. The user's choices take precedence over
+those remembered from the office's earlier files. A remembered choice is either applied at once, or only offered for the
+user to confirm.
+"""
 
 from __future__ import annotations
 
@@ -79,7 +84,10 @@ def read_table(
 
 
 def with_offer_questions(parsed: ParsedFile) -> ParsedFile:
-    """Ask about each remembered subject or unit that is only offered. It decides which series get the values."""
+    """Ask whether to reuse each remembered subject (topic) or unit of a statistical table.
+
+    These need confirmation because they decide which series receive the values.
+    """
     interpretation = parsed.interpretation
     offered = parsed.recalled.offered
     questions = [question for question in interpretation.questions if question.reason != REMEMBERED]

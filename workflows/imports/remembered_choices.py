@@ -1,8 +1,12 @@
-"""Remembers an office's choices for its next file with the same headings.
+"""Remembers how an office corrected the reading of an imported file, for its next similar file.
 
-A choice that describes the form is applied, unless the new file contradicts it. A choice that can differ between two
-files of one form, such as the area or the unit of money, is only offered. A column's year is also only offered, unless
-the headings are exactly the same, and so is a subject that the title does not name.
+A choice is one such correction, and its aspect is its kind, such as a column's meaning. Choices are stored under a hash
+of the table's headings (its layout), or of its title if the choice has a `basis` in that title.
+
+A choice that describes the layout is applied, unless the new file contradicts it. A choice that can differ between two
+files with one layout, such as the area or the unit of money, is only offered for confirmation. A column's year is also
+only offered, unless the headings are exactly the same, and so is a table's subject (topic) that the title does not
+name.
 """
 
 from __future__ import annotations
@@ -128,6 +132,7 @@ def recall(session: Session, office: str, kind: str, opened: OpenedFile, interpr
         if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
             return RecalledChoices(offered=applied)
         current = trial
+    # None stands for the corrections that were remembered by title.
     for aspect in (*_APPLIED, None):
         remembered = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
         if not remembered:

@@ -1,4 +1,8 @@
-"""Stores, finds and changes imports. A caller that changes an import must find it with `lock`."""
+"""Stores, finds and changes imports. A caller that changes an import must find it with `lock`.
+
+An uploaded file is stored as a preview until it is applied. Its `scope` identifies the target, such as a plan or a
+province. The user's choices correct how the file is read, and each new reading increases its revision.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,7 @@ class ParsedFile:
     """The rows as JSON, or an empty string if no table was recognised."""
     interpretation: Interpretation = field(default_factory=Interpretation)
     source: OpenedFile | None = None
-    """The masked cells. A file without them cannot be corrected in the preview."""
+    """The cells, with personal data masked. A file without them cannot be corrected in the preview."""
     choices: Choices = field(default_factory=dict)
     options: Mapping[str, Any] = field(default_factory=dict)
     rows: int = 0
@@ -88,7 +92,7 @@ def find_import(
 def recent_imports(
     session: Session, kind: ImportKind, scope: str, *, by: str | None = None, offset: int = 0
 ) -> Sequence[StoredImport]:
-    """Return one page of imports, most recently changed first. `by` limits them to one person's."""
+    """Return one page of imports, most recently changed first, optionally only those of one person."""
     query = _select_imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
     return session.scalars(query.offset(offset).limit(RECENT_PAGE_SIZE)).all()
 
@@ -140,7 +144,11 @@ def require_ready(stored: StoredImport, revision: int | None = None) -> None:
 def mark_applied(
     stored: StoredImport, *, outcome: Mapping[str, Any], rejected: str, now: dt.datetime, item_keys: Iterable[str] = ()
 ) -> None:
-    """Close an import, in the transaction that writes its rows. `rejected` replaces its content."""
+    """Close an import, in the transaction that writes its rows.
+
+    `rejected` holds the rows that were not imported, and replaces the content. `item_keys` identifies the items that
+    the file lists, even if they are unchanged.
+    """
     require_preview(stored)
     require_answered(interpretation_of(stored))
     stored.state = ImportState.APPLIED.value
@@ -184,9 +192,9 @@ def outcome_of(stored: StoredImport) -> dict[str, Any]:
     return dict(json.loads(stored.outcome or "{}"))
 
 
-def _select_imports(kind: str, scope: str, by: str | None = None) -> Select[StoredImport]:
+def _select_imports(kind: str, scope: str, uploaded_by: str | None = None) -> Select[StoredImport]:
     query = select(StoredImport).filter_by(kind=str(kind), scope=scope)
-    return query.filter_by(person_id=by) if by else query
+    return query.filter_by(person_id=uploaded_by) if uploaded_by else query
 
 
 def _write(stored: StoredImport, parsed: ParsedFile, now: dt.datetime) -> None:

@@ -1,6 +1,6 @@
 """The hook through which data subscriptions send notifications.
 
-It is defined here because the data area and the notifications area may not import each other.
+It is defined here because the data and notifications packages may not import each other.
 """
 
 from __future__ import annotations

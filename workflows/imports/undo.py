@@ -1,6 +1,6 @@
 """The records that an import keeps for its undo, and the errors that prevent an undo.
 
-Each area has its own undo commands.
+Each feature that imports files has its own undo command.
 """
 
 from __future__ import annotations
@@ -36,6 +36,7 @@ class ContentRecord:
 class OpinionRecord:
     """The import's entry in the history of the consultation, if it added any opinion."""
 
+    # The id of that history entry.
     act: int | None
 
 
@@ -85,18 +86,24 @@ class Use(StrEnum):
 
     EDITED = "edited"
     REMOVED = "removed"
+    # A later import lists the item too.
     LISTED = "listed"
     LINKED = "linked"
     ASSIGNED = "assigned"
     COMMENTED = "commented"
+    # The item is part of a province's proposal for its cluster's plan.
     OFFERED = "offered"
     CITED = "cited"
+    # The item is in a submitted, read-only edition of the plan.
     SEALED = "sealed"
     SIGNED_IN = "signed_in"
+    # The person has already worked in the imported position.
     ACTED = "acted"
     HAS_TASKS = "has_tasks"
     APPOINTED = "appointed"
+    # The imported organisation has been invited or is in use.
     TAKES_PART = "takes_part"
+    # The opinion has been put into a group.
     GROUPED = "grouped"
     ANSWERED = "answered"
     PUBLISHED = "published"

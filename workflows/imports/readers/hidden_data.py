@@ -1,4 +1,7 @@
-"""Finds the hidden content of a file, and the columns of personal numbers that are never imported."""
+"""Finds the hidden content of an imported file, and its columns of phone or ID numbers.
+
+Such columns are never imported. Each is reported to the user as a finding.
+"""
 
 from __future__ import annotations
 
@@ -14,20 +17,22 @@ from workflows.imports.readers.tables import SheetTable, plain_heading
 _MAJORITY: Final = 0.5
 
 
-def find_skipped_columns(table: SheetTable, figures: Collection[int] = ()) -> tuple[set[int], list[ReaderFinding]]:
+def find_skipped_columns(
+    table: SheetTable, figure_columns: Collection[int] = ()
+) -> tuple[set[int], list[ReaderFinding]]:
     """Return the columns that are skipped because they are hidden or personal, and findings about them.
 
-    A column of personal numbers is recognised by its heading or its cells. The columns in `figures` hold statistics and
-    are never treated as personal, even if they count telephones.
+    A column of personal numbers is recognised by its heading or its cells. The `figure_columns` hold statistics and are
+    never treated as personal, even if they count telephones.
     """
     sheet = table.sheet
-    texts = _texts_by_column(table, {*figures}.difference(table.sheet.hidden_columns))
+    texts = _texts_by_column(table, {*figure_columns}.difference(table.sheet.hidden_columns))
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
     imported = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
     personal_kinds = {
         index: _personal_number_kind(headings.get(index, ""), texts[index], is_imported=index in imported)
         for index in sorted(texts)
-        if index not in figures
+        if index not in figure_columns
     }
     hidden = sorted(texts.keys() & set(sheet.hidden_columns))
     findings = [

@@ -16,6 +16,7 @@ from workflows.imports.readers.personal_numbers import PLACEHOLDERS, kind_of_hea
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
 
+# The Thai word for "hidden", in brackets.
 HIDDEN: Final = "[ซ่อน]"
 _MAX_HEADING_LENGTH: Final = 60
 # A long decimal fraction can look like an ID number.

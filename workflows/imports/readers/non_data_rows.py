@@ -15,6 +15,7 @@ _NOTE: Final = re.compile(
 )
 _SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
 _MAX_NOTE_CELLS: Final = 2  # The number of filled cells that a note or a signature row can have.
+# Matches the label of a total. The group `of` holds the words after the Thai word for "total".
 TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม(?P<of>.*)|(?:grand|sub)?\s?total.*|(?:จำนวน)?ทั้ง(?:หมด|สิ้น).*", re.IGNORECASE)
 
 
@@ -28,7 +29,7 @@ def is_note(texts: Sequence[str]) -> bool:
 def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
     """Return whether a row belongs to the signature block below a table.
 
-    The row must be short, and must either start the block or follow its start (`is_signed`).
+    The row must be short, and must either start the block or follow its start (`in_signature_block`).
     """
     if len(texts) > _MAX_NOTE_CELLS or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
         return False

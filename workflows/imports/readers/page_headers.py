@@ -9,6 +9,7 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
 
+# Spaces and the mark "(continued)".
 _IGNORED: Final = re.compile(r"\s|\(ต่อ\)")
 _MIN_CELLS: Final = 3
 _MAX_HEADING_LENGTH: Final = 200

@@ -1,4 +1,4 @@
-"""Matches lines pasted from Excel, Word or an email to existing rows, by name or by order."""
+"""Matches lines pasted from Excel, Word or an email to the existing rows of a form, by name or by order."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class PastedLine:
 
     @property
     def is_total(self) -> bool:
-        """Whether the line is only a total of the lines above it, such as รวม 5 ข้อ."""
+        """Whether the line is only a total of the lines above it, such as รวม 5 ข้อ (5 items in total)."""
         return _TOTAL.fullmatch(self.text) is not None
 
 
@@ -68,7 +68,7 @@ def match_lines_to_rows(lines: Sequence[PastedLine], names: Sequence[str]) -> Ro
     """Match each line to a row: by name if the lines have names, otherwise by order.
 
     An empty line leaves its row unchanged. If there are as many lines as rows and no name contradicts their order, the
-    order decides, because people word the names of steps differently.
+    order decides, because people often word a row's name differently.
     """
     plain_names = [comparable_name(name) for name in names]
     row_by_number = {line.number: _find_row_for_line(line, plain_names) for line in lines}

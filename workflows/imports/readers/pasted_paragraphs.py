@@ -19,7 +19,10 @@ _LIST_MARKER: Final = re.compile(
 def rejoin_paragraphs(
     lines: Sequence[PastedLine], stands_alone: Callable[[PastedLine], bool], *, has_header: bool
 ) -> tuple[list[PastedLine], list[PastedLine]]:
-    """Return the rows of a table, and the lines that were read as further paragraphs of a cell above them."""
+    """Return the rows of a table, and the lines that were read as further paragraphs of a cell above them.
+
+    A line for which `stands_alone` is true always starts a new row.
+    """
     widths = Counter(len(line.cells) for line in lines if not _is_list_item(line) and len(line.cells) > 1)
     width = max(widths, key=lambda cell_count: (widths[cell_count], cell_count), default=0)
     width = len(lines[0].cells) if has_header and len(lines[0].cells) > 1 else width
@@ -78,5 +81,5 @@ def _is_list_item(line: PastedLine) -> bool:
     return len(line.cells[1:]) == 1 and _LIST_MARKER.fullmatch(line.cells[0]) is not None
 
 
-def _make_line(number: int, written: Sequence[str]) -> PastedLine:
-    return PastedLine(number, [canonical(cell) for cell in written], written)
+def _make_line(number: int, original_cells: Sequence[str]) -> PastedLine:
+    return PastedLine(number, [canonical(cell) for cell in original_cells], original_cells)

@@ -101,6 +101,7 @@ class OpenedFile:
     """The visible sheets of a file, and the names of its hidden sheets that have content."""
 
     sheets: list[Sheet]
+    # The names of the hidden sheets.
     hidden: Sequence[str] = ()
     digests: Mapping[str, str] = field(default_factory=dict)
     """For a masked opinion list: the hashes of the original texts, by which a repeated import is recognised."""

@@ -1,4 +1,8 @@
-"""Finds the tables in a sheet. A header can span several rows and repeat on each printed page."""
+"""Finds the tables in an imported sheet. A header can span several rows and repeat on each printed page.
+
+A field is the meaning of a column, such as "name" or "province". Each kind of import supplies a function that maps
+headings to its fields.
+"""
 
 from __future__ import annotations
 
@@ -59,16 +63,17 @@ class SheetTable:
     rows: Sequence[SheetRow]
     above: Sequence[str] = ()
     titles: Sequence[tuple[CellRef, str]] = ()
-    """The texts of `above`, with their cells."""
+    """The title texts with their cells."""
     header_rows: Sequence[int] = ()
     repeated_rows: Sequence[int] = ()
     """The rows of titles, headings and column numbers that are repeated on printed pages."""
     span: range | None = None
     """The table's column indexes, if it shares its rows with another table."""
+    # Distinguishes this table's column keys from those of an earlier table on the sheet.
     key_suffix: str = ""
 
     def subject(self, position: int) -> str:
-        """Return how choices name a column: `C`, or `C40` in a different table whose header begins in row 40."""
+        """Return how the user's choices name a column: `C`, or `C40` in a further table that begins in row 40."""
         return f"{column_to_letters(position)}{self.key_suffix}"
 
     def heading_cell(self, position: int) -> CellRef:
@@ -155,6 +160,7 @@ def guessed_tables(sheet: Sheet, field_of: FieldOf) -> list[SheetTable]:
     first = next((index for index, count in enumerate(cell_counts[:-1]) if count >= min_cells), None)
     if first is None:
         return []
+    # The two predicates are only placeholders, because no header is searched for.
     finder = _HeaderFinder(sheet, field_of, is_enough=bool, is_data_row=bool, labels=())
     return [_only_table(sheet, finder.header_at(first))]
 

@@ -1,4 +1,8 @@
-"""Splits CSV and pasted text into cells. A quotation mark that a person typed never swallows other cells or rows."""
+"""Splits CSV and pasted text into cells.
+
+People also type quotation marks as ordinary text, or alone as a ditto mark ("same as above"). Such a mark must not open
+a quoted cell that swallows other cells or rows.
+"""
 
 from __future__ import annotations
 
@@ -40,6 +44,8 @@ class Splitter:
         separator = re.escape(delimiter)
         bare_cell_and_end = rf"|([^{separator}\n]*+))({separator}|\n|\Z)"
         quoted = r'((?>(?:[^"]++|"")*))" *+'
+        # Three patterns match a cell: the standard one, one that reads a lone quotation mark as a ditto mark, and one
+        # that allows unescaped quotation marks inside a quoted cell.
         self._standard = re.compile(rf'(?:=?"{quoted}{bare_cell_and_end}')
         self._with_dittos = re.compile(rf'(?:=?"(?! *+[{separator}\n]){quoted}{bare_cell_and_end}')
         self._unescaped = re.compile(

@@ -80,16 +80,16 @@ class _Styles:
     def __getitem__(self, style: int) -> tuple[NumberFormat, Font]:
         return self._styles.get(style, (GENERAL, PLAIN))
 
-    def runs(self, text: str, style: int, changes: Sequence[Sequence[int]]) -> Iterator[FontRun]:
+    def runs(self, text: str, style: int, font_changes: Sequence[Sequence[int]]) -> Iterator[FontRun]:
         """Split a text where its font changes. The offsets count UTF-16 code units."""
-        code, cell_font = self[style]
-        if code.hides_text:
+        cell_format, cell_font = self[style]
+        if cell_format.hides_text:
             yield text, Font(is_invisible=True)
             return
         units = text.encode("utf-16-le")
         starts = [
             (0, cell_font),
-            *((2 * offset, self._font(font, style)) for offset, font in sorted(map(tuple, changes))),
+            *((2 * offset, self._font(font, style)) for offset, font in sorted(map(tuple, font_changes))),
         ]
         for (start, font), (end, _next) in pairwise([*starts, (len(units), PLAIN)]):
             if start < end:
@@ -106,14 +106,14 @@ def _build_sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatt
     rows: list[SheetRow] = []
     for number, cells in parsed["rows"]:
         values: list[Value] = [None] * (cells[-1][0] + 1)
-        for column, value, style, changes in cells:
-            code, font = styles[style]
+        for column, value, style, font_changes in cells:
+            cell_format, font = styles[style]
             if style in styles.bold:
                 formatting.bold(number, value)
             if not isinstance(value, str):
-                values[column] = formatting.number(number, column, value, code, font)
-            elif changes or font is not PLAIN or code.hides_text:
-                values[column] = formatting.text(number, column, styles.runs(value, style, changes or ()))
+                values[column] = formatting.number(number, column, value, cell_format, font)
+            elif font_changes or font is not PLAIN or cell_format.hides_text:
+                values[column] = formatting.text(number, column, styles.runs(value, style, font_changes or ()))
             else:
                 values[column] = value
         collector.row(number, values, rows)

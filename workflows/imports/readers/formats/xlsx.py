@@ -1,6 +1,8 @@
 """Reads Excel workbooks (.xlsx and .xlsm, also in Strict Open XML), with their sheets, texts and formats.
 
-The cells of a sheet are parsed one XML element at a time.
+The cells of a sheet are parsed one XML element at a time. In SpreadsheetML, `c` is a cell, `v` its value, `f` its
+formula, `is` an inline string, `t` text and `rPh` a phonetic guide. The type of a cell is `n` (number), `s` (shared
+string), `d` (date) or `b` (Boolean).
 """
 
 from __future__ import annotations
@@ -55,6 +57,7 @@ class Book:
 
     texts: list[StoredText] = field(default_factory=list)
     styles: dict[str, XlsxCellStyle] = field(default_factory=dict)
+    # Whether the workbook counts its dates from 1904 instead of 1900.
     since_1904: bool = False
     recalculates_on_load: bool = False
     """Whether Excel must recalculate on opening. Programs that store 0 for every formula set this flag."""

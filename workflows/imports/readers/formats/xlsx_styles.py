@@ -147,10 +147,12 @@ def read_styles(package: ZipPackage, part: str) -> dict[str, XlsxCellStyle]:
 
 @dataclass(slots=True)
 class _StyleParser:
+    # The number format codes, by id.
     codes: dict[int, str] = field(default_factory=dict)
     fonts: list[StoredFont] = field(default_factory=list)
     fills: list[str | None] = field(default_factory=list)  # None for a pattern or a gradient
     palette: list[str] = field(default_factory=list)
+    # The ids of the number format, font and fill of each cell style.
     styles: list[list[int]] = field(default_factory=list)
     names: LocalNames = field(default_factory=LocalNames)
     section: str = ""

@@ -1,4 +1,8 @@
-"""One choice of an interpretation, and the key under which a user overrides it."""
+"""The choices that determine how an imported file is read, and the keys by which a user overrides them.
+
+A choice has an aspect (the kind of decision), optionally a subject (such as a column) and a sheet, and a value. For
+example, the key `column:C@Sheet1` with the value `name` says that column C holds the names.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Collects the interpretation during one pass over a file, and applies the user's choices."""
+"""Records how an imported file is read during one pass, and applies the user's corrections.
+
+A choice is one decision, such as the meaning of a column. A doubtful choice becomes a question that the user must
+answer. A check compares a total or count in the file with the rows that were read.
+"""
 
 from __future__ import annotations
 

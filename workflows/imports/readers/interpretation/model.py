@@ -38,6 +38,7 @@ class Check:
     kind: CheckKind
     source: CellRef
     stated: Decimal
+    # The figure computed from the rows that were read.
     read: Decimal
     tolerance: Decimal = Decimal(0)
     """The difference that the file's rounding can explain."""

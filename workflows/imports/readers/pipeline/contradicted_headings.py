@@ -1,4 +1,7 @@
-"""Compares the headings of a table with the cells below them. A heading never overrules its cells."""
+"""Checks the headings of an imported table against the cells below them.
+
+A heading suggests a field, which is the meaning of its column. If the cells contradict that field, they win.
+"""
 
 from __future__ import annotations
 

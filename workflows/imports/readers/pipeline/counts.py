@@ -20,7 +20,10 @@ _NUMBER: Final = re.compile(r"\s*\(?(\d{1,6})((?:\.\d+)+)?[.)]?\s*")
 
 
 def stated_count(text: str, nouns: str | Collection[str]) -> int | None:
-    """Return the count in a text such as รวม 12 คน. `nouns` is a pattern or a list of the counted words."""
+    """Return the count in a text such as รวม 12 คน (12 people in total).
+
+    `nouns` is a pattern or a list of the counted words.
+    """
     noun_pattern = nouns if isinstance(nouns, str) else "|".join(nouns)
     pattern = rf"(?:รวม|จำนวน|ทั้งหมด|ทั้งสิ้น|total)\D{{0,30}}?(\d[\d,]{{0,6}}) ?(?:{noun_pattern})"
     match = re.search(pattern, canonical(text), re.IGNORECASE)
@@ -67,6 +70,7 @@ def check_numbers(interpreter: Interpreter, table: SheetTable, column: int, star
 
 def _is_selection(table: SheetTable, column: int, numbers: Sequence[int], gaps: int) -> bool:
     """Return whether the numbers are ranks or come from a longer list, so that gaps are expected."""
+    # "สำคัญ" (important) marks a column of priorities.
     is_rank = any("สำคัญ" in table_column.heading for table_column in table.columns if table_column.at == column)
     is_shuffled = any(1 < after < before for before, after in pairwise(numbers))
     return is_rank or is_shuffled or numbers[0] > 1 or (gaps > 1 and 4 * gaps > len(numbers))

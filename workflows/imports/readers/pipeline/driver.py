@@ -1,7 +1,10 @@
-"""Runs the reader of any kind of list, checks its result against the file, and reports what remains open.
+"""Runs the reader for any kind of imported table, checks its result and reports open questions.
 
-Every non-empty row gets a role, so that no row or column is dropped without a finding. The Comptroller General's
-report is kept out of the other readers, which would misread its national figures.
+The reader's decisions are called choices, and the user can override them. The driver may repeat the reader with other
+choices to find those that fit the file's totals. Every non-empty row gets a role, so that no row or column is dropped
+without a finding (a warning for the user).
+
+The Comptroller General's national spending report is rejected, because these readers would misread its figures.
 """
 
 from __future__ import annotations
@@ -75,18 +78,21 @@ def refuse_spending_report(opened: OpenedFile) -> None:
 
 
 def account_for_rows(
-    opened: OpenedFile, interpreter: Interpreter, starts: Collection[RowLocation], findings: Sequence[ReaderFinding]
+    opened: OpenedFile,
+    interpreter: Interpreter,
+    record_starts: Collection[RowLocation],
+    findings: Sequence[ReaderFinding],
 ) -> list[ReaderFinding]:
     """Complete the roles that a reader has set. Return findings for the rows and sheets that nothing explains."""
     roles = interpreter.roles
-    for place in starts:
+    for place in record_starts:
         roles.setdefault(place, RowRole.DATA)
     for finding in findings:
         if finding.at and finding.code in _ROLE_BY_FINDING:
             roles.setdefault(finding.at, _ROLE_BY_FINDING[finding.code])
     reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
     used = {place.sheet for place, role in roles.items() if role is RowRole.DATA}.union(
-        place.sheet for place in starts
+        place.sheet for place in record_starts
     ) - reported
     if any(finding.code is Code.OTHER_AREAS for finding in findings):  # These tables were read, then left out.
         used |= {table.sheet for table in interpreter.tables} - reported
@@ -153,7 +159,9 @@ class Reading(Generic[RecordT]):
     """The result of a pass over a file. The driver adds the interpretation."""
 
     lines: Sequence[RecordT]
+    # The problems and omissions to report.
     findings: Sequence[ReaderFinding]
+    # The total amount of the records, if they have money.
     baht: Decimal | None = None
     interpretation: Interpretation = field(default_factory=Interpretation)
 
@@ -166,6 +174,8 @@ def interpret(
     keeps_status: bool = False,
 ) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
+
+    `keep_provisional_marks` keeps footnote marks after figures, such as the asterisk of 7.5*.
 
     Raises:
         FileUnreadable: The file cannot be opened, or `read` found no table in it.

@@ -1,6 +1,7 @@
-"""Finds the tables of a sheet under the user's choices, and records their layout.
+"""Finds the tables of an imported sheet, and records their layout.
 
-A list ends where a table of another kind begins below it, such as a summary by district.
+A field is the meaning of a column. The user's choices, which the `Interpreter` holds, override the detected range,
+header rows and fields. A table ends where one of another kind begins below it, such as a summary by district.
 """
 
 from __future__ import annotations
@@ -53,7 +54,9 @@ _REMOVED: Final = (RowRole.NOTE, RowRole.REJECTED)
 class TableKind:
     """How to recognise the tables of one kind of list."""
 
+    # Maps a normalised heading to its field.
     field_of: FieldOf
+    # Decides whether a set of recognised fields identifies such a table.
     is_enough: Callable[[Collection[str]], bool]
     detect: Callable[[Sheet], list[SheetTable]]
     fields: Sequence[str]

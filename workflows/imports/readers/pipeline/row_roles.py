@@ -1,4 +1,8 @@
-"""Gives each row of a staff, opinion or holiday list its role, and checks the counts that the sheet states."""
+"""Gives each row of an imported list its role, and checks the counts that the sheet states.
+
+The readers of staff, opinion and holiday lists use it. A role is data, heading, total, note or rejected. A line is one
+imported entry, and one row can produce several.
+"""
 
 from __future__ import annotations
 
@@ -38,6 +42,7 @@ class RowTally:
         self._distinct = Counter[int]()
         self._rejected = Counter[int]()
         self._decided: set[int] = set()
+        # The heading and total rows, which delimit the groups that a count can cover.
         self._boundaries: dict[int, RowRole] = {}
 
     def chosen_role(self, row: SheetRow) -> RowRole | None:
@@ -65,6 +70,7 @@ class RowTally:
         """Propose that a row continues the record above it, and return the decision."""
         self._decided.add(row.number)
         name = self._sheet.name
+        # A record starts either at each running "number" or at each "row".
         source = CellRef(name, row.number, number_column)
         proposal = InterpretationChoice(
             aspect=Aspect.RECORD_START, value="number", sheet=name, source=source, options=("number", "row")
@@ -164,22 +170,22 @@ class RowTally:
             if number not in stated:
                 continue
             count, column = stated[number]
-            step = 1 if self._boundaries[number] is RowRole.HEADING else -1
+            direction = 1 if self._boundaries[number] is RowRole.HEADING else -1
             ends = (
-                edge_by_sum.get(running_sum[number] + step * count)
+                edge_by_sum.get(running_sum[number] + direction * count)
                 for running_sum, edge_by_sum in zip(running_sums, edges_by_sum, strict=True)
             )
             end = next((edge for edge in ends if edge is not None), None)
-            read = abs(lines[edges[index + step] if end is None else end] - lines[number])
-            if end is None and (not read or abs(count - total_lines) < abs(count - read)):
-                read = total_lines
+            counted_lines = abs(lines[edges[index + direction] if end is None else end] - lines[number])
+            if end is None and (not counted_lines or abs(count - total_lines) < abs(count - counted_lines)):
+                counted_lines = total_lines
             check = Check(
                 kind=CheckKind.COUNT,
                 source=CellRef(self._sheet.name, number, column),
                 stated=Decimal(count),
-                read=Decimal(read),
-                tolerance=Decimal(0 if end is None else abs(count - read)),
-                is_partial=read != total_lines,
+                read=Decimal(counted_lines),
+                tolerance=Decimal(0 if end is None else abs(count - counted_lines)),
+                is_partial=counted_lines != total_lines,
             )
             self.interpreter.checks.append(check)
 

@@ -1,4 +1,9 @@
-"""Lets the file's counts and totals choose between interpretations, and asks where they cannot."""
+"""Uses an imported file's own counts and totals to decide how to read it, and asks where they cannot.
+
+A choice is one decision, such as the unit of money. A check compares a total in the file with the rows that were read.
+A trial reads the file again with another option for one choice. If only one option passes the checks, the choice is
+settled without asking the user.
+"""
 
 from __future__ import annotations
 

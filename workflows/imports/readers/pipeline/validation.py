@@ -1,4 +1,7 @@
-"""Validates the choices that a user has typed, and converts them to the form that readers expect."""
+"""Validates a user's choices on how to read an imported file, and normalises them for the readers.
+
+A choice's key has the form `aspect[:subject][@sheet]`, such as `column:C`. `Aspect` explains the values.
+"""
 
 from __future__ import annotations
 
@@ -152,6 +155,7 @@ def _normalize_area(text: str) -> str | None:
     """Return the code of a known area. A province can also be given by its name."""
     code = text.upper()
     if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):
+        # For an unknown code, `full_name` returns the code itself or the name of the parent area.
         return code if full_name(code) not in (code, full_name(code[:-2])) else None
     cluster_and_region_codes = {
         area_code for row in province_rows() for area_code in (row["cluster_code"], region_code(row["region_en"]))

@@ -1,4 +1,9 @@
-"""Evidence for or against a subtotal: numbering, formatting, names, other columns and probability."""
+"""Evidence on whether a row of an imported budget table is the subtotal of neighbouring rows.
+
+A `SubtotalNode` is a candidate: its `head` is the row, and its `parts` are the rows that add up to it, nearest first.
+Known headings and totals divide the table into sections. `step` is the unit to which amounts were rounded. The evidence
+comes from numbering, formatting, names, other columns and probability.
+"""
 
 from __future__ import annotations
 
@@ -179,6 +184,7 @@ def _chance_of_pair(node: SubtotalNode) -> float:
 
 
 def _chance_of_sum(total: int, parts: Sequence[int]) -> float:
+    """Estimate the probability of an accidental sum, which grows with the roundness and number of the parts."""
     width = max(gcd(*parts), 4 * abs(total - sum(parts)))
     return min(1, width * len(parts) / total)
 

@@ -1,8 +1,11 @@
-"""Decides which matching rows are subtotals, and asks the user if the file is ambiguous.
+"""Finds the unlabelled subtotals of an imported budget table, so that no money is counted twice.
 
-A row that equals the sum of its neighbours is their subtotal if numbering, formatting or a stated total agrees. It is
-an item if a stated total contradicts that, or if chance explains the match and nothing else supports it. Any other
-match is a question.
+A match is a row (the `head` of a node) that equals the sum of its neighbours (its `parts`). It is a subtotal if
+numbering, formatting or a stated total agrees. It is an ordinary item if a stated total contradicts that, or if chance
+explains the match and nothing else supports it. The user is asked about any other match.
+
+Collapsing replaces the parts with their subtotal. A section is the rows between two known headings or totals. Amounts
+are in satang (hundredths of a baht).
 """
 
 from __future__ import annotations
@@ -266,9 +269,9 @@ class _SubtotalFinder:
 
         reading = [remaining for node in reading for remaining in _expand_match(node, is_kept)]
         doubtful = [node for node in reading if node.parts and node not in known and node not in accepted]
-        for proposes in (True, False):
-            group = [node for node in doubtful if is_likely(node) is proposes]
-            if group and self._ask("subtotals", _added_subtotals(group, roots), proposes=proposes):
+        for propose_subtotal in (True, False):
+            group = [node for node in doubtful if is_likely(node) is propose_subtotal]
+            if group and self._ask("subtotals", _added_subtotals(group, roots), proposes=propose_subtotal):
                 accepted.update(group)
         known |= accepted
         return [remaining for node in reading for remaining in _expand_match(node, known.__contains__)]

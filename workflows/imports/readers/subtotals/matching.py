@@ -1,7 +1,8 @@
-"""Matches rows with the runs of neighbouring rows that add up to them.
+"""Finds the rows of an imported table whose amount is the sum of consecutive neighbouring rows.
 
-One pass keeps the running sums of a stack, so each row needs one binary search. A row that covers a rejected match has
-about twice its amount, which bounds how often a row is compared.
+A node's `head` is its row, and its `parts` are the rows that it adds up. `step` is the unit to which amounts were
+rounded. One pass keeps the running sums of a stack, so each row needs one binary search. A row that covers a rejected
+match has about twice its amount, which bounds how often a row is compared.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ _DIGITS: Final = re.compile(r"\d+")
 
 @dataclass(slots=True, kw_only=True)
 class AmountRow:
-    """A row with a positive amount. All amounts are in satang."""
+    """A row with a positive amount. All amounts are in satang (hundredths of a baht)."""
 
     row: int
     amount: int

@@ -1,6 +1,7 @@
-"""Ranks rows by their names, as evidence for subtotals.
+"""Ranks the rows of an imported budget table by their Thai names, as evidence for subtotals.
 
-Names can raise a question, but they never decide alone.
+For example, a "project" row may be the subtotal of the "activity" rows below it. Such evidence can raise a question for
+the user, but never decides alone.
 """
 
 from __future__ import annotations

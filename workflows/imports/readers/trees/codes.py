@@ -1,4 +1,4 @@
-"""Recognises the codes of a tree: `1.2`, `SDG 3`, `010102` or `หมุดหมายที่ ๑`."""
+"""Recognises the codes in an imported tree of goals: `1.2`, `SDG 3`, `010102` or `Milestone 1`."""
 
 from __future__ import annotations
 

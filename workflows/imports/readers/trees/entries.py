@@ -1,4 +1,4 @@
-"""Holds the goals while a tree is being read, and collects the questions about them."""
+"""Holds the goals while a tree, such as the national strategy, is imported, and collects questions."""
 
 from __future__ import annotations
 
@@ -27,7 +27,9 @@ class GoalEntry:
     parent_code: str = ""
     parent_cell: CellRef | None = None
     kpis: list[str] = field(default_factory=list)
+    # Whether plans may link to this goal.
     selectable: bool = True
+    # Whether the code had lost a trailing zero in Excel, as when 1.10 becomes 1.1.
     is_restored: bool = False
 
 

@@ -1,4 +1,8 @@
-"""Finds the tables of a tree and the meanings of their columns."""
+"""Finds the tables of an imported tree of goals, and the meanings (fields) of their columns.
+
+A table has either one `NAME` column, or a `LEVEL` column with the names for each level of the tree. A `DEPTH` column
+gives each row's level as a number.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,7 @@ def row_texts(row: SheetRow) -> dict[int, str]:
 
 
 def has_codes(table: SheetTable, position: int, *, named: bool) -> bool:
-    """Return whether most cells of a column hold a code. `named` selects codes with or without a name."""
+    """Return whether most cells of a column hold a code, followed by a name if `with_name` is true."""
     parts = [split_code(text) for text in {cell_text(row, position) for row in table.rows} if text]
     return 2 * sum(bool(code) and bool(name) is named for code, name in parts) > len(parts)
 

@@ -1,4 +1,4 @@
-"""Reads all sheets of a file as one tree of goals.
+"""Reads all sheets of a file as one tree of goals, such as the national strategy that plans refer to.
 
 Every goal gets a unique code and its parent, and parents are sorted before their children.
 """
@@ -151,6 +151,7 @@ def _stated_parent(
     """Return the goal that the parent column names by code or name. Ask if it is ambiguous or unknown."""
     stated = entry.parent_code
     cell = entry.parent_cell or entry.cell
+    # Excel may have shortened the parent's code from 1.10 to 1.1.
     if (longer := by_code.get(f"{stated}0")) and "." in stated and entry.code.startswith(f"{longer.code}."):
         return longer
     if stated in by_truncated_code and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
@@ -165,7 +166,7 @@ def _stated_parent(
 def _implied_parent(
     entry: GoalEntry, by_code: Mapping[str, GoalEntry], by_number: Mapping[str, GoalEntry], report: TreeReport
 ) -> GoalEntry | None:
-    """Return the parent that a code implies: 1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
+    """Return the parent that a code implies: 1.2 belongs to 1 or to "Milestone 1", and 010203 to 0102."""
     code = entry.code
     above = by_code[entry.above.code] if entry.above else None
     if code.isdecimal():

@@ -1,6 +1,7 @@
-"""Reads the rows of one table as goals. A list with one name column is a table with one level.
+"""Reads the rows of one imported table as goals of a tree, such as the national strategy.
 
-A row is split if its cells list several numbered goals, one below the other.
+The table has a name column for each level of the tree, or a single one for all goals. A goal's code is in its own
+column or precedes its name. A row is split if its cells list several numbered goals, one below the other.
 """
 
 from __future__ import annotations
@@ -157,25 +158,27 @@ class TreeRows:
             return []
         columns = [column.at for column in self._table.columns if column.field and not column.is_hidden]
         rows = []
-        is_signed = False
+        in_signature_block = False
         for row in self._table.rows:
             texts = list(row_texts(row).values())
-            is_signed = bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=is_signed)
-            role = RowRole.NOTE if not texts or is_signed or is_note(texts) else RowRole.DATA
+            in_signature_block = (
+                bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=in_signature_block)
+            )
+            role = RowRole.NOTE if not texts or in_signature_block or is_note(texts) else RowRole.DATA
             if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
                 rows.append((row, {position: text for position in columns if (text := self._text(row, position))}))
-        codes, shared = self._code_columns([cells for _row, cells in rows])
-        lines = CellLines(self._table, self._name_columns, codes)
+        code_columns, shared_code_column = self._code_columns([cells for _row, cells in rows])
+        lines = CellLines(self._table, self._name_columns, code_columns)
         for row, cells in rows:
             previous_count = len(self._entries)
             deepest = max(
                 (position for position in self._name_columns if position in cells), default=self._name_columns[0]
             )
-            if shared is not None:
-                self._read_row(row, cells, {deepest: shared})
+            if shared_code_column is not None:
+                self._read_row(row, cells, {deepest: shared_code_column})
             else:
                 for part in lines.split(cells):
-                    self._read_row(row, part, codes)
+                    self._read_row(row, part, code_columns)
             self._tally.count(row, len(self._entries) - previous_count)
         return self._entries
 

@@ -1,6 +1,7 @@
-"""Parses numbers and money as people write them, such as 1,250,000.-, (500) or ๒.๕ ล้านบาท.
+"""Parses numbers and money as people write them, such as 1,250,000.-, (500) or "2.5 million baht" in Thai.
 
-A heading can also state that its amounts are in thousands or millions.
+Money is returned in satang, which are hundredths of a baht. A heading can state that its amounts are in thousands or
+millions. That factor is called the scale.
 """
 
 from __future__ import annotations
@@ -35,6 +36,7 @@ _MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น
 _SCALE: Final = re.compile(
     rf"(?P<times>(?:{'|'.join(_MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
 )
+# The group `amount` catches what makes "baht" part of an amount or of another word, rather than a unit.
 _IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
     rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"

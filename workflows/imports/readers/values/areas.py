@@ -28,6 +28,7 @@ AREA_PREFIX: Final = re.compile(
 )
 """Matches the word before the name of a tambon (group 1), a district (2) or a province (3)."""
 _LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
+# Phrases such as "the whole province" or "all districts".
 _EVERYWHERE: Final = re.compile(
     r"(?:ทั้ง|ทั่ว|ทุก|ระดับ|ภาพรวม|\d ?)(?:จังหวัด|อำเภอ|พื้นที่)|^(?:ใน|พื้นที่)*(?:กลุ่ม)?จังหวัด$|^กลุ่มจังหวัด"
 )
@@ -71,6 +72,7 @@ class Areas:
     """Looks up the areas within a province, or within the provinces of a cluster."""
 
     def __init__(self, whole: str, provinces: Collection[str] = ()) -> None:
+        # The code of the province or cluster (a group of provinces) that the lookup covers.
         self.whole = whole
         self._provinces = tuple(sorted(code.removeprefix("TH-") for code in provinces or [whole]))
         self.in_text = lru_cache(4_096)(self._in_text)
@@ -207,6 +209,7 @@ class Areas:
         if not smallest:
             return None
         common = commonprefix(smallest)  # noqa: RUF071 (codes, no paths)
+        # Each level adds two digits to a code, so cut the common prefix to an even length.
         code = common[: len(common) // 2 * 2]
         return f"TH-{code}" if len(code) == PROVINCE else code or self.whole
 
@@ -299,6 +302,7 @@ def _codes_by_name(level: int, within: Sequence[str]) -> CodesByName:
         areas = [(area.code, area.name_th, area.name_en) for area in level_areas]
     names: dict[str, list[str]] = {}
     for code, thai, english in dict.fromkeys(areas):
+        # The capital district of each province is also called just เมือง (town).
         is_capital = level == DISTRICT and code.endswith("01")
         aliases = [code] if level > PROVINCE else _VARIANTS.get(code, ())
         for name in dict.fromkeys(map(plain_heading, (thai, english, *aliases, *(["เมือง"] if is_capital else [])))):

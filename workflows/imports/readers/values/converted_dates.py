@@ -1,4 +1,7 @@
-"""Restores dates that a spreadsheet program converted wrongly when they were typed or opened."""
+"""Restores imported dates that a spreadsheet program converted wrongly when they were typed or opened.
+
+Each correction is proposed to the `Interpreter`, which lets the user override it. B.E. is the Buddhist Era.
+"""
 
 from __future__ import annotations
 

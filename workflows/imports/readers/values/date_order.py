@@ -1,4 +1,7 @@
-"""Decides once per column whether 2/11/2026 is 2 November or 11 February."""
+"""Decides once per imported column whether 2/11/2026 is 2 November or 11 February.
+
+The `Interpreter` records the decision, and asks the user if the evidence is doubtful or conflicting.
+"""
 
 from __future__ import annotations
 
@@ -36,6 +39,8 @@ class DatePattern(Enum):
 
 
 class _Strength(IntEnum):
+    """How strong the evidence for a date order is, from the weakest to the strongest."""
+
     DEFAULT = auto()
     DOUBTFUL = auto()
     LIKELY = auto()
@@ -47,6 +52,7 @@ class _Strength(IntEnum):
 class _Date:
     row: int
     cell: str
+    # The match of `_NUMERIC`. Its groups are the first number, the separator, the second number and the year.
     parts: re.Match[str]
 
     def read(self, *, month_first: bool) -> dt.date | None:

@@ -76,7 +76,7 @@ def split_sentence(text: str) -> tuple[str, str] | None:
 
 
 def names_no_such_day(text: str) -> bool:
-    """Return whether a text names a day that its month does not have, such as `31 มิถุนายน 2570`."""
+    """Return whether a text names a day that its month does not have, such as 31 June."""
     earlier = _LATE_DAY.sub("28", canonical(text))
     return not has_days(text) and has_days(earlier)
 

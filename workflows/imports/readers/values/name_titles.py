@@ -1,4 +1,4 @@
-"""Recognises the full and abbreviated titles before Thai names: นาย, ranks, academic and royal titles."""
+"""Recognises the titles before Thai names, such as นาย (Mr), ranks, and academic and royal titles."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Final
 
+# Each full title with its abbreviations.
 _TITLES: Final[Mapping[str, tuple[str, ...]]] = {
     "นาย": (),
     "นาง": (),
@@ -37,7 +38,7 @@ _TITLES: Final[Mapping[str, tuple[str, ...]]] = {
     "Ms.": (),
     "Miss": (),
 }
-_RANKS: Final = {  # Each rank has the three levels of `_LEVELS`.
+_RANKS: Final = {  # Military and police ranks. Each has the three grades of `_LEVELS`.
     "พล": "พล.",
     "พัน": "พ.",
     "ร้อย": "ร.",

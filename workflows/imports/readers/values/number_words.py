@@ -1,4 +1,4 @@
-"""Amounts that are spelled out in Thai words: หกหมื่นบาทถ้วน, หนึ่งล้านสองแสนบาทห้าสิบสตางค์."""
+"""Parses amounts of money that are spelled out in Thai words, such as หกหมื่นบาทถ้วน (60,000 baht)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ _MILLION: Final = 1_000_000
 _WORD: Final = "|".join([*_DIGITS, *_PLACES, "ล้าน"])
 _NUMBER: Final = rf"(?:{'|'.join(_DIGITS)}|สิบ) ?(?:(?:{_WORD}) ?){{0,30}}"
 SPELLED_AMOUNT: Final = re.compile(rf"(?P<baht>{_NUMBER})บาท(?: ?(?P<satang>{_NUMBER})สตางค์)?(?: ?ถ้วน)?")
-"""An amount begins with a digit or with สิบ. Without one, ล้านบาท is a unit."""
+"""An amount begins with a digit word or with "ten". Without one, "million baht" is a unit."""
 
 
 def spelled_baht(text: str) -> Decimal | None:

@@ -44,7 +44,7 @@ def title_office(title: str) -> str | None:
 
 
 def sheet_office(name: str) -> str | None:
-    """Return a sheet name that may be the short name of an office, such as `ประมง`."""
+    """Return a sheet name that may be the short name of an office, such as `ประมง` (fisheries)."""
     office = heading_office(name)
     return None if not office or is_province(office) or _GENERAL_SHEET.match(office) else office
 

@@ -1,4 +1,4 @@
-"""Recognises the same opinion, however it was typed."""
+"""Hashes the opinions from a public consultation, to recognise duplicates however they were typed."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from engine import fold
 def comparable_text(text: str) -> str:
     """Reduce a text to its letters, marks, digits, and inner dots and slashes.
 
-    A text of which nothing would remain is only folded.
+    If nothing would remain, return the text as `fold` normalises it for searching.
     """
     folded = fold(text)
     return (

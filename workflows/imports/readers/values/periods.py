@@ -1,4 +1,7 @@
-"""Periods in one cell: `1 ต.ค. 2566 - 30 ก.ย. 2570`, `13-15 เมษายน 2570`, `ต.ค. 66 - ปัจจุบัน`."""
+"""Parses a date range in one cell, such as `13-15 เมษายน 2570` (13 to 15 April 2027).
+
+A range can also give only months or years, or be open-ended.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Handles civil service levels, such as ชำนาญการ, which follow a job title or have their own column."""
+"""Handles the civil service levels in staff lists, such as ชำนาญการ (professional level).
+
+A level either follows the job title or has its own column.
+"""
 
 from __future__ import annotations
 
@@ -10,9 +13,11 @@ from workflows.core.thai import tidy
 _PROFESSIONAL_LEVELS: Final = (
     "ปฏิบัติการ|ปฏิบัติงาน|ชำนาญการพิเศษ|ชำนาญการ|ชำนาญงาน|เชี่ยวชาญพิเศษ|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|ทักษะพิเศษ"
 )
+# The grades of managers: primary, middle and higher.
 _GRADE: Final = "ต้น|กลาง|สูง"
 _SHORT: Final = "ปก|ชก|ชพ|ชช|ทว|ปง|ชง|อว|ทพ|อต|อส|บต|บส"
 _KIND: Final = r"(?:ประเภท\s*)?(?:(?:นัก)?(?:บริหาร|ปกครอง)|(?:ผู้)?อำนวยการ)(?:งาน\S+)?"
+# Governors, heads of offices, directors and district chiefs.
 _LEADING_POST: Final = re.compile("(?:รอง)?ผู้ว่า|หัวหน้า|ผู้อำนวยการ|นายอำเภอ|ปลัดจังหวัด")
 _ENDINGS: Final = tuple(
     re.compile(pattern)
@@ -25,7 +30,8 @@ _ENDINGS: Final = tuple(
 )
 """The patterns of a level at the end of a job title.
 
-Place names also end in ต้น, กลาง and สูง. Attached without a space, these words are levels only after จังหวัด….
+Place names can end in the same words as the grades. Without a space before it, such a word is a level only if it
+follows the word จังหวัด (province) or a province's name.
 """
 _GRADE_AFTER_PROVINCE: Final = re.compile(rf"(จังหวัด[ก-๙]+?)(?:{_GRADE})$")
 

@@ -15,6 +15,7 @@ _NAMES: Final = (
     r"อาทิตย์|อา\.|sun(?:day)?",
 )
 WEEKDAY: Final = rf"(?:วัน)?(?i:{'|'.join(_NAMES)})\.?(?: ?ที่)?"
+# Has one group for each weekday, so the number of the matching group identifies the day.
 _FIRST: Final = re.compile(
     rf"(?:^|วัน|[ (])(?:{'|'.join(f'({name})' for name in _NAMES)})(?=ที่|ถึง|[^ก-๎a-z]|$)", re.IGNORECASE
 )

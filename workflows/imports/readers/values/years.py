@@ -1,4 +1,7 @@
-"""Parses the years in headings and cells, such as ปี 2571, พ.ศ. ๒๕๗๑, ปี 71, 2569* and FY2027."""
+"""Parses the years in headings and cells, such as ปี 2571, พ.ศ. ๒๕๗๑, ปี 71, 2569* and FY2027.
+
+ปี means "year". พ.ศ. marks the Buddhist Era, which is 543 years ahead of the Common Era.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +18,7 @@ _YEAR: Final = re.compile(
 )
 YEAR_PREFIX: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
 """A pattern for the words that precede a year."""
+# The group `called` is a year after a prefix, `bare` is one without, and `last` is the end of a range.
 _YEARS_IN_TEXT: Final = re.compile(
     rf"(?:(?<!ข้าวนา)(?:{YEAR_PREFIX}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
     rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{YEAR_PREFIX}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
@@ -51,12 +55,12 @@ def split_years(text: str) -> tuple[list[int], str]:
     """Return the years in a heading or title, and the remaining text. Ranges are expanded."""
     years: list[int] = []
 
-    def collect_years(found: re.Match[str]) -> str:
-        first = read_year(f"ปี{found['called'] or found['bare']}")
+    def collect_years(match: re.Match[str]) -> str:
+        first = read_year(f"ปี{match['called'] or match['bare']}")
         if first is None:
-            return found[0]
-        century = (found["called"] or found["bare"])[: -len(found["last"] or "")]  # 2019-20 ends in 2020
-        last = read_year(f"ปี{century}{found['last']}") if found["last"] else None
+            return match[0]
+        century = (match["called"] or match["bare"])[: -len(match["last"] or "")]  # 2019-20 ends in 2020
+        last = read_year(f"ปี{century}{match['last']}") if match["last"] else None
         years.extend(range(first, max(first, last or first) + 1))
         return " "
 

@@ -1,4 +1,7 @@
-"""The headings of budget files, in Thai and as used in the public extracts of the budget documents."""
+"""Maps the column headings of imported budget files to fields (the meanings of the columns).
+
+The headings are in Thai, or as used in the public extracts of the budget documents.
+"""
 
 from __future__ import annotations
 
@@ -17,8 +20,11 @@ PROJECT = "project"
 CATEGORY = "category"
 CODE = "code"
 MONEY = "money"
+# The province or cluster that receives the budget.
 UNIT = "budget_unit"
+# The office that carries out the work.
 OFFICE = "unit"
+# A column with the amounts of one expense category.
 CATEGORY_MONEY = "category_money"
 _OTHER_MONEY: Final = "other_money"
 _MONEY: Final = (
@@ -51,6 +57,7 @@ _HEADING_PATTERNS: Final = (
     (MONEY, rf"(?=.*(?:{_MONEY})){_MONEY_WORDS}|จำนวน(?:ล้าน|พัน)?บาท"),
 )
 _match_heading: Final = field_finder(_HEADING_PATTERNS)
+# Plausible years in the Common Era and in the Buddhist Era.
 _YEARS: Final = (range(2_000, 2_100), range(2_540, 2_640))
 _TOP_ROWS: Final = 10
 

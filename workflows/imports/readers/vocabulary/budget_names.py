@@ -1,4 +1,7 @@
-"""Recognises budget units and expense categories in text that was extracted from a PDF."""
+"""Recognises budget units and expense categories in Thai text that was extracted from a PDF.
+
+A budget unit is a province or a cluster (a group of provinces).
+"""
 
 from __future__ import annotations
 
@@ -11,9 +14,11 @@ from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.areas import province_code
 
 CAPITAL: Final = "งบลงทุน"
+# Capital, operating, other, subsidy and personnel expenses.
 CATEGORIES: Final = (CAPITAL, "งบดำเนินงาน", "งบรายจ่ายอื่น", "งบเงินอุดหนุน", "งบบุคลากร")
 _FOLDED: Final = str.maketrans("ำีึืู", "าิิิุ", "\u0e47\u0e48\u0e49\u0e4a\u0e4b\u0e4c\u0e4d")
 _PROVINCE = "จังหวัด"
+# Spelled without its tone mark, because it is compared with folded text.
 _CLUSTER = "กลุมจังหวัด"
 _MIN_SIMILARITY: Final = 84
 
