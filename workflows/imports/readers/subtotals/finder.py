@@ -27,9 +27,8 @@ from workflows.imports.readers.subtotals.matching import collapse, has_match, is
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 
 _SHORT_LIST: Final = 20  # rows
-_MAX_ACCIDENTS_IF_POSSIBLE: Final = (
-    0.5  # Limits on the number of accidental matches that are expected in a list of this length.
-)
+# Limits on the number of accidental matches that are expected in a list of this length.
+_MAX_ACCIDENTS_IF_POSSIBLE: Final = 0.5
 _MAX_ACCIDENTS_IF_PRECISE: Final = 0.02
 _MOSTLY: Final = 2 / 3  # A share of the rows.
 _NEARLY_ALL: Final = 0.9
