@@ -2,6 +2,10 @@
 
 The instance is loaded in its old version. Nothing changes until every token has a target. The tokens are then moved,
 and the state is reloaded in the new version.
+
+`route` has both versions and their element mapping. A `spec` (a token's `task_spec`) is the executable node of an
+element. A `workflow` holds the tokens of the process or of the sub-process `workflow.host`. A parked token has failed
+and waits for a retry, and `records` list completed activities for compensation.
 """
 
 from __future__ import annotations
@@ -39,6 +43,7 @@ class TokenPlacement:
 
     def __init__(self, instance: Instance, route: Route) -> None:
         self.obstacles: list[Obstacle] = []
+        # Earlier steps of the new version that the instance never executed.
         self.passed_over: list[str] = []
         # The old and new ID of each current element, as an ordered set.
         self.steps: dict[tuple[str, str], None] = {}
@@ -56,13 +61,13 @@ class TokenPlacement:
         self._route = route
         self._specs: dict[str, FlowNode] = {}  # The target node, by token ID.
         self._flows: dict[str, str] = {}  # The new incoming flow of each token at a join, by token ID.
-        self._obsolete_listeners: list[
-            Token
-        ] = []  # Tokens that await events which the new version no longer has there.
+        # Tokens that await events which the new version no longer has there.
+        self._obsolete_listeners: list[Token] = []
 
     def find_targets(self) -> bool:
         """Find a target for every token. Record any obstacles, and return whether there were none."""
         instance = self._instance
+        # Queued tokens or unchecked conditional events (`to_look`) mean that the instance is in the middle of a step.
         if instance.moving or instance.work or instance.to_look:
             self._add_obstacle(ObstacleCode.NOT_AT_REST)
         for token in (descendant for root in instance.root_tokens() for descendant in instance.subtree(root)):
@@ -122,6 +127,7 @@ class TokenPlacement:
         spec = token.task_spec
         element = token.task_spec.element
         target_id = self._route.places.get(element.id)
+        # A helper node's name is its element's ID plus a suffix, which the target must have too.
         target_spec = None if target_id is None else scope.task_specs.get(target_id + spec.name[len(element.id) :])
         is_same_type = isinstance(target_spec, FlowNode) and type(target_spec) is type(spec)
         if self._is_listener(token) and not (is_same_type and self._is_still_attached(token, target_spec)):
@@ -195,27 +201,27 @@ class TokenPlacement:
         """Yield a code for each reason why the token's state would be invalid at the new element."""
         spec = token.task_spec
         old_element = token.task_spec.element
+        # `queued` has the elements that a sequential ad-hoc sub-process will start next.
         unmapped_ids = [element_id for element_id in token.queued or () if element_id not in self._route.places]
         is_open = token.id in self._instance.subprocesses
-        checks = {
-            ObstacleCode.UNDOING: token.driver is not None
-            or token.pending is not None
-            or isinstance(spec, CompensationDriver),
-            ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
-            ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity)
-            and old_element.start_quantity != new_element.start_quantity,
-            ObstacleCode.NOT_AT_REST: token.state == IN_TRANSIT and token.flow is not None and not _is_at_join(token),
-            ObstacleCode.INPUTS_CHANGED: token.entered and old_element.inputs != new_element.inputs,
-            ObstacleCode.ITEMS_CHANGED: _repetition_settings(old_element, token)
-            != _repetition_settings(new_element, token),
-            ObstacleCode.WORK_CHANGED: token.wait is WaitKind.JOB
-            and _work_settings(old_element) != _work_settings(new_element),
-            ObstacleCode.CALL_CHANGED: token.wait is WaitKind.CHILD
-            and _call_target(old_element) != _call_target(new_element),
-            ObstacleCode.CHOICES_CHANGED: is_open
-            and (bool(unmapped_ids) or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)),
-        }
-        yield from (code for code, applies in checks.items() if applies)
+        if token.driver is not None or token.pending is not None or isinstance(spec, CompensationDriver):
+            yield ObstacleCode.UNDOING  # The token takes part in a running compensation.
+        if isinstance(spec, ComplexJoin):
+            yield ObstacleCode.COMPLEX_GATEWAY
+        if isinstance(spec, StartQuantity) and old_element.start_quantity != new_element.start_quantity:
+            yield ObstacleCode.JOIN_CHANGED
+        if token.state == IN_TRANSIT and token.flow is not None and not _is_at_join(token):
+            yield ObstacleCode.NOT_AT_REST
+        if token.entered and old_element.inputs != new_element.inputs:
+            yield ObstacleCode.INPUTS_CHANGED
+        if _repetition_settings(old_element, token) != _repetition_settings(new_element, token):
+            yield ObstacleCode.ITEMS_CHANGED
+        if token.wait is WaitKind.JOB and _work_settings(old_element) != _work_settings(new_element):
+            yield ObstacleCode.WORK_CHANGED
+        if token.wait is WaitKind.CHILD and _call_target(old_element) != _call_target(new_element):
+            yield ObstacleCode.CALL_CHANGED
+        if is_open and (unmapped_ids or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)):
+            yield ObstacleCode.CHOICES_CHANGED
 
     def _record_old_due_date(self, token: Token) -> None:
         """Record a task's due date in the old version, counted from the task's start."""
@@ -411,6 +417,7 @@ def _parent_token(token: Token) -> Token | None:
 
 
 def _compensation_settings(spec: FlowNode) -> tuple[object, ...]:
+    """Return whether a node can be compensated, whether it contains its own handler, and its handler's ID."""
     return spec.undoable, spec.opens_again, spec.undone_by and spec.undone_by.element.id
 
 
@@ -419,6 +426,7 @@ def _repetition_settings(element: Element, token: Token) -> tuple[object, ...]:
 
     The end condition is evaluated after each iteration, so it may change until the first iteration completes.
     """
+    # `many` is the progress of a loop or multi-instance activity.
     if token.many is None:
         return ()
     multi_instance = element.multi_instance

@@ -1,4 +1,9 @@
-"""Applies a repair to a locked instance, and reports its effects by comparing the rows before and after."""
+"""Applies a repair to a locked instance, and reports its effects by comparing rows before and after.
+
+A repair is an administrator's manual change, such as moving a token or setting variables. A wait is a task, timer, job
+or subscription at which a token waits. Its ID is the token's ID, followed by `:<number>` if the wait has been reopened,
+as after a timer's firing. In the SQL statements, `run` is the instance's ID.
+"""
 
 from __future__ import annotations
 
@@ -117,14 +122,14 @@ def apply_repair(
     path = tx.connection.execute(_SELECT_ENTERED_ELEMENTS, {"run": instance.id, "since": revision}).scalars().all()
     obstacles = tuple(dict.fromkeys(repaired_process.instance.obstacles))
     verdict = RepairVerdict(
-        str(instance.id),
-        revision,
-        obstacles,
-        tuple(ended),
-        tuple(opened),
-        time_moves,
-        tuple(map(str, path)),
-        instance.state,
+        instance_id=str(instance.id),
+        revision=revision,
+        obstacles=obstacles,
+        ended=tuple(ended),
+        opened=tuple(opened),
+        times=time_moves,
+        path=tuple(map(str, path)),
+        state=instance.state,
     )
     if obstacles:
         raise RepairRefused(verdict)

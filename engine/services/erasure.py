@@ -191,6 +191,7 @@ def _table(name: str) -> Table:
 
 
 def _as_json(text: str) -> str:
+    """Return a text as it appears inside a JSON string: escaped, but without the quotes."""
     return orjson.dumps(text).decode()[1:-1]
 
 

@@ -92,6 +92,8 @@ class Reopenings:
         """
         tx = self._tx
         jobs = Jobs(self._tx)
+        # A savepoint does not undo these in-memory lists, so they are cut back by hand. `tx.woken` holds the IDs of the
+        # jobs to run after the commit.
         log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.woken)]
         done_ids: set[int] = set()
         try:
@@ -107,9 +109,8 @@ class Reopenings:
             for log, length in log_lengths:
                 del log[length:]
             tx.forget_events()
-            del tx.locked_instances[
-                instance.id
-            ]  # The cached instance is stale after the rollback and must be reloaded.
+            # The cached instance is stale after the rollback and must be reloaded.
+            del tx.locked_instances[instance.id]
             return False
         return True
 

@@ -69,6 +69,7 @@ class Pipeline:
     """Sends batches of statements on one connection, and tracks the statements prepared on the server."""
 
     def __init__(self, connection: BaseConnection[Any]) -> None:
+        # Whether statements may be prepared on the server.
         self.prepares = False
         self.timeout: float | None = None  # The timeout in seconds for a response from the server.
         self._pgconn = connection.pgconn

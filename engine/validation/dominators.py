@@ -35,10 +35,12 @@ class Alternatives:
             node: str | None = self._node_of(flow_id)
             while node is not None and node != join_dominator:
                 if node.startswith("flow:"):
-                    chosen.setdefault(self._process.flows[node[5:]].source, {}).setdefault(node, flow_id)
+                    decision_flow = self._process.flows[node.removeprefix("flow:")]
+                    chosen.setdefault(decision_flow.source, {}).setdefault(node, flow_id)
                 node = self._dominator.get(node)
         for decision, flows in chosen.items():
-            if len(flows) > 1 and len(self._process.elements[decision].incoming) < 2:  # noqa: PLR2004 - met once
+            # passed once
+            if len(flows) > 1 and len(self._process.elements[decision].incoming) < 2:  # noqa: PLR2004
                 return list(flows.values())
         return []
 

@@ -147,5 +147,6 @@ class MessageTemplateVersion(Base, FromRequest):
     body: Mapped[Txt]  # an empty body restores the shipped template
     saved_at: Mapped[Moment]
     saved_by: Mapped[Txt]
+    # the position in which the author was working
     capacity: Mapped[Txt]
     reason: Mapped[Txt]

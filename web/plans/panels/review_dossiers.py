@@ -1,4 +1,7 @@
-"""Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda."""
+"""Shows dossiers in a body's task, above the form for a single plan or in each row of an agenda.
+
+A body is a committee or signer, and a dossier is its briefing on one plan. `sight()` says which plans the user may see.
+"""
 
 from __future__ import annotations
 
@@ -53,10 +56,8 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     render_row = get_template_attribute("plans/_dossier.html", "in_row")
     dossiers = _dossiers(read, task)
     contents = [file.id for dossier in dossiers for file in dossier.files if file.role == FileRole.CONTENT]
-    for register in (
-        PRINTINGS,
-        GENERATED_DOCUMENTS,
-    ):  # Each row links to its printed forms, so read them for all rows at once.
+    # Each row links to its printed forms, so read them for all rows at once.
+    for register in (PRINTINGS, GENERATED_DOCUMENTS):
         register.of_each(read.session, contents)
     return {dossier.plan_key: render_row(dossier, _unit_responses(read, dossier)) for dossier in dossiers}
 
@@ -79,12 +80,13 @@ def deciding_body(task: Task) -> str:
 
 
 def _has_rows(task: Task) -> bool:
+    """Return whether a national task covers several plans. Screening one plan has the variable "arrival"."""
     return task.process_id == REVIEW and not task.variables.get("arrival")
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     editions = ((presented.plan_key, presented.edition) for presented in editions_shown_by_task(read.session, task))
-    # A custom step may ask a partner.
+    # Outside national review, a custom step may go to a partner, so files are filtered by the user's position.
     capacity = None if task.process_id == REVIEW else current_user.actor.capacity
     return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
 

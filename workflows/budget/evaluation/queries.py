@@ -1,5 +1,8 @@
 """Reads evaluations, and gathers their figures from the plan, the ledger and the reports.
 
+An evaluation reviews one fiscal year or one plan period (its scope), by development issue. A judgement is the planners'
+written assessment of an issue.
+
 Every project gets either a result or a marker that names the missing data. Anyone who may read a unit's ledger may read
 its evaluations, and callers must check that permission.
 """
@@ -85,7 +88,7 @@ def evaluation_figures(
 ) -> EvaluationFigures:
     """Return the frozen figures of a concluded evaluation, or else the current figures.
 
-    With `latest`, figures that were frozen before the period ended are ignored.
+    With `ignore_interim`, figures that were frozen before the period ended are ignored.
     """
     evaluation = find_evaluation(session, scope)
     if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):
@@ -113,9 +116,8 @@ def judgements_by_issue(notes: Iterable[EvaluationNote], figures: EvaluationFigu
     judgements: dict[str, list[EvaluationNote]] = {key: [] for key in keys}
     for note in sorted(notes, key=lambda note: (note.evaluation.first_year, -note.evaluation.last_year)):
         if note.text and not note.is_lesson:
-            judgements[
-                note.about if note.about in keys else by_name.get(without_number(note.about_name), OVERALL)
-            ].append(note)
+            key = note.about if note.about in keys else by_name.get(without_number(note.about_name), OVERALL)
+            judgements[key].append(note)
     return judgements
 
 

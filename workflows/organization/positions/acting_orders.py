@@ -77,10 +77,9 @@ def issue_acting_order(
         OrderRefused: The order has no number, the person already has authority in the position or belongs to another
             office, there is no holder to delegate, or somebody else already acts in the holder's place.
     """
+    # Holders need no approval to name their own substitute for an absence.
     if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
-        enforce_two_person_rule(
-            session, actor, "acting_order"
-        )  # Holders need no approval to name their own substitute.
+        enforce_two_person_rule(session, actor, "acting_order")
     get_person(session, person_id)
     get_position(session, position)
     lock_rows(session, select(Position.code).where(Position.code == position))

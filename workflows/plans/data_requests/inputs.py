@@ -1,4 +1,9 @@
-"""Records the inputs to a plan: data from agencies, and member provinces' input to a cluster plan."""
+"""Records the inputs to a plan: data from agencies, and member provinces' input to a cluster plan.
+
+A cluster closes its inputs at a cut-off date. A later input is an addendum, which the cluster settles by accepting it
+or carrying it over. An offer is a single project that a province proposes. An external unit does not use this
+installation, and its letters are entered as paper records.
+"""
 
 from __future__ import annotations
 
@@ -230,9 +235,9 @@ def add_addendum(
     addendum = _save_input(
         session, cluster, province, projects=projects, summary=summary, late=late, actor=actor, now=now
     )
-    return addendum, {
-        "cluster_input": _input_variables(session, cluster, province, opens_task=True)
-    } if opens_task else None
+    if not opens_task:
+        return addendum, None
+    return addendum, {"cluster_input": _input_variables(session, cluster, province, opens_task=True)}
 
 
 def find_cluster(session: Session, province: Document) -> Document | None:
@@ -382,7 +387,7 @@ def settle_addendum(session: Session, cluster: Document, addendum: object, *, no
 
 
 def carry_over_inputs_after_sealing(session: Session, cluster: Document, *, now: dt.datetime) -> None:
-    """Carry over the accepted inputs that arrived after the signed edition was sealed."""
+    """Carry over the accepted inputs that arrived after the signed edition became read-only."""
     number = last_submitted_number(session, cluster)
     sealed_at = get_edition(session, cluster, number).sealed_at if number is not None else None
     if sealed_at is None:
@@ -419,6 +424,5 @@ def _settle(
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     cluster_unit = session.get(CycleUnit, (cycle.id, cluster.unit))
-    return [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)] + external_members(
-        session, cycle, cluster
-    )
+    internal_members = [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)]
+    return internal_members + external_members(session, cycle, cluster)

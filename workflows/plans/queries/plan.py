@@ -1,4 +1,8 @@
-"""Reads the data for a plan's page, such as its status, open tasks and next stage, and summaries for lists."""
+"""Reads the data for a plan's page, such as its status, open tasks and next stage, and summaries for lists.
+
+A plan (`Document`) belongs to one unit, a province or a cluster of provinces, in one planning cycle. Its editions are
+its numbered versions, and bodies are the committees and officials who decide on them.
+"""
 
 from __future__ import annotations
 
@@ -107,13 +111,14 @@ class PlanPage:
         self.submission_number = document.submission_number
         self.announced_on = document.announced_on
         self.url = document.url
+        # The plan's code in eMENSCR, the national system for monitoring government plans.
         self.emenscr_code = document.emenscr_code
 
     @lazy_property
     def summary(self) -> PlanSummary:
         """The plan as lists show it."""
-        standing = plan_statuses(self._session, [self._document])[self._document.id]
-        return summary_of(self._document, self._cycle, self._unit, standing)
+        status = plan_statuses(self._session, [self._document])[self._document.id]
+        return summary_of(self._document, self._cycle, self._unit, status)
 
     @property
     def current_standing(self) -> str:
@@ -279,8 +284,8 @@ def plan_summaries(
     if units is not None:
         query = query.where(Document.unit.in_(units))
     rows = session.execute(query).all()
-    standings = plan_statuses(session, [row[0] for row in rows])
-    return [summary_of(document, plan_cycle, unit, standings[document.id]) for document, plan_cycle, unit in rows]
+    statuses = plan_statuses(session, [row[0] for row in rows])
+    return [summary_of(document, plan_cycle, unit, statuses[document.id]) for document, plan_cycle, unit in rows]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
@@ -298,7 +303,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     return page
 
 
-def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str) -> PlanSummary:
+def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, status: str) -> PlanSummary:
     """Return a plan as lists show it."""
     return PlanSummary(
         plan_key=document.plan_key,
@@ -311,6 +316,6 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str)
         cycle=cycle.code,
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
-        standing=standing,
+        standing=status,
         starts_on=fiscal_year_start(cycle.fiscal_year if document.is_action_plan else cycle.plan_from),
     )

@@ -114,7 +114,10 @@ def _candidates_in_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Pe
 
 
 def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, PlanStep]:
-    """Return the task of a national body that each of these plans waits for."""
+    """Return the task of a national body that each of these plans waits for.
+
+    `Document.bundle` is the number of a plan's review batch, and `Cycle.gathering` is set while a batch is collected.
+    """
     step_by_plan: dict[str, PlanStep] = {}
     steps = [
         open_step
@@ -130,9 +133,8 @@ def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Do
     }
     for document in documents:
         if document.review_stage == ReviewStage.REGIONAL and document.bundle in step_by_batch:
-            step_by_plan.setdefault(
-                document.plan_key, step_by_batch[document.bundle]
-            )  # another region has still to meet
+            # The batch waits for another region's meeting.
+            step_by_plan.setdefault(document.plan_key, step_by_batch[document.bundle])
         waits = document.review_stage == ReviewStage.AWAITED or (not document.bundle and cycle.gathering)
         if waits and steps:  # The plan is in the batch being collected, or will be in the next one.
             step_by_plan.setdefault(document.plan_key, steps[-1])

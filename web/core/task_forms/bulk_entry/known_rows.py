@@ -32,6 +32,7 @@ class KnownValues:
     field: Field
     name_field: Field  # Holds the name to look up.
     list_label: str  # The label of the other list.
+    # The normalised name parts and the value of each row.
     rows: Sequence[tuple[Sequence[str], str]]
 
     def value_for(self, name: str) -> str:
@@ -42,12 +43,11 @@ class KnownValues:
             for parts, value in self.rows
             if any(_matches_name(pasted_part, part) for pasted_part in pasted_parts for part in parts)
         }
-        if (
-            not values
-            and (row := find_row_by_partial_name(pasted_parts, [" ".join(parts) for parts, _value in self.rows]))
-            is not None
-        ):
-            return self.rows[row][1]
+        if not values:
+            row_names = [" ".join(parts) for parts, _value in self.rows]
+            row = find_row_by_partial_name(pasted_parts, row_names)
+            if row is not None:
+                return self.rows[row][1]
         return values.pop() if len(values) == 1 else ""
 
 
@@ -115,6 +115,7 @@ def find_known_values(input_fields: Sequence[Field], lists: Sequence[FieldNode])
         display_fields = [child for child in other_list.field.children if child.shown]
         if not other_list.field.fixed_rows or not display_fields:
             continue
+        # The last display-only field of a row is its name, and `row.base` holds the displayed values.
         *detail_fields, other_name_field = display_fields
         name_field = field_for_heading(other_name_field.untranslated.label, input_fields)
         for detail_field in detail_fields:

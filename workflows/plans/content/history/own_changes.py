@@ -1,4 +1,8 @@
-"""Groups a user's changes into steps. A step is one action, or successive saves of the same pieces."""
+"""Groups a user's changes to a plan into steps that can be undone.
+
+A step is one action, or successive saves of the same pieces. A piece (change unit) is a field, paragraph or yearly
+amount.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +80,7 @@ def own_steps(
 ) -> tuple[list[EditStep], int | None]:
     """Return a page of an actor's latest steps, and the `before` value for the next page.
 
-    If `about` is given, only the steps that touch those objects are returned.
+    If `object_uids` is given, only the steps that touch those objects are returned.
     """
     log = ContentChange
     by_actor = written_by_actor(document, actor)
@@ -99,9 +103,9 @@ def own_steps(
     for step in steps:
         step.label = labels.get(step.last)
         step.touched = _summarize_entries([entry for entry in entries if step.first <= entry.id <= step.last])
-    return list(_merge_autosaves(steps, only_adjacent=about is not None)), steps[-1].first if rows[
-        _PAGE_SIZE:
-    ] else None
+    merged_steps = list(_merge_autosaves(steps, only_adjacent=about is not None))
+    next_before = steps[-1].first if len(rows) > _PAGE_SIZE else None
+    return merged_steps, next_before
 
 
 def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
@@ -109,6 +113,7 @@ def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
     for entry in entries:
         change = changes.setdefault((entry.uid, entry.act), TouchedObject(entry.uid, entry.act))
         if entry.act is ChangeAction.CHANGED:
+            # `said` is the pair of an entry's old and new field values.
             old, new = map(split_into_change_units, entry.said)
             differing = [key for key in old | new if old.get(key) != new.get(key)]
             change.old = {key: old.get(key) for key in differing} | change.old

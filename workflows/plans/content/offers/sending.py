@@ -1,6 +1,7 @@
-"""Lets a province offer projects from its working copy, each sealed in its own file.
+"""Lets a province offer projects from its draft plan for inclusion in its cluster's plan.
 
-After the cluster's cut-off date, offers are sent as an addendum.
+Each offered project is sealed, which means stored as a read-only file. After the cluster's cut-off date, offers are
+sent as an addendum. If the cluster uses another installation, the province's own plan holds the offers.
 """
 
 from __future__ import annotations
@@ -65,7 +66,7 @@ def offer_projects(
         PlanNotFound: The plan has no such project, or no cluster.
         NothingOffered: No project is named.
         OfferNameless: A project has no name.
-        GainUntold: The note is empty.
+        GainUntold: The note, which explains how the provinces benefit together, is empty.
         TooManyOffers: The province would exceed `MAX_OFFERS`.
     """
     session = uow.session
@@ -141,7 +142,7 @@ def mark_withdrawn(offer: Offer) -> None:
 def sealed_offer(
     uow: UnitOfWork, cluster: Document, source: Content, uid: str, *, before: Offered | None, edition: int
 ) -> Offer:
-    """Seal a province's project and return a new open offer. The offer `before` is replaced if it is still open."""
+    """Seal a province's project and return a new open offer, which replaces an open `previous_offer`."""
     sha256 = store_sealed(uow.session, _offer_file(source, uid))
     index_once(uow.session, sha256)
     if before is not None and before.row.state == OfferState.OPEN:
@@ -200,10 +201,8 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
 
 def _is_already_offered(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
     row = previous_offer.row
-    is_pending = previous_offer.state in {OfferState.OPEN, OfferState.LATE} and (row.note, row.provinces) == (
-        note,
-        served_provinces,
-    )
+    is_unanswered = previous_offer.state in {OfferState.OPEN, OfferState.LATE}
+    is_pending = is_unanswered and (row.note, row.provinces) == (note, served_provinces)
     return row.sha256 == sha256 and (is_pending or row.state in IN_THE_PLAN)
 
 

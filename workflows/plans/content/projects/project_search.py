@@ -1,6 +1,7 @@
 """Searches projects by name, place, office and amount.
 
-For each unit, the search covers the newest sealed edition that the user may read.
+For each province or cluster, the search covers the newest submitted (sealed) edition that the user may read in their
+current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of those areas' codes.
 """
 
 from __future__ import annotations
@@ -161,8 +162,8 @@ class ProjectSearch:
 
     def total(self) -> ProjectTally:
         """Return the number of matching projects and their total amount."""
-        count = sum(group[2] for group in self._groups)
-        satang = sum(int(group[3]) for group in self._groups)
+        count = sum(group_count for _sha256, _areas, group_count, _satang in self._groups)
+        satang = sum(int(group_satang) for _sha256, _areas, _count, group_satang in self._groups)
         return ProjectTally(count, satang, self._unreadable_by_group.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
@@ -179,7 +180,7 @@ class ProjectSearch:
         digits = DISTRICT if province else PROVINCE
         counts: Counter[str] = Counter()
         sums: Counter[str] = Counter()
-        unread: Counter[str] = Counter()
+        unreadable_counts: Counter[str] = Counter()
         for sha256, areas, count, satang in self._groups:
             area_codes = areas.split() or [self._sources[sha256].document.unit.removeprefix("TH-")]
             within = (
@@ -188,8 +189,8 @@ class ProjectSearch:
             for area in {code[:digits] for code in within} or {""}:
                 counts[area] += count
                 sums[area] += int(satang)
-                unread[area] += self._unreadable_by_group[sha256, areas]
-        return {area: ProjectTally(count, sums[area], unread[area]) for area, count in counts.most_common()}
+                unreadable_counts[area] += self._unreadable_by_group[sha256, areas]
+        return {area: ProjectTally(count, sums[area], unreadable_counts[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return the name, latitude and longitude for each place of the matching projects.

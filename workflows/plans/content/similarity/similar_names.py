@@ -1,4 +1,4 @@
-"""Finds projects whose names resemble a name being typed, in a working copy or in sealed plans.
+"""Finds projects whose names resemble a name being typed, in a draft or in submitted (sealed) plans.
 
 Names are compared by their character trigrams. A bitmap of the hashed trigrams first narrows the search to a few
 candidates.
@@ -38,7 +38,7 @@ _bitmap_cache: Final = Cache[str, tuple[list[str], list[int]]](_MAX_CACHED_FILES
 
 
 def find_similar_in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
-    """Return the plan's projects with the most similar names, except the project whose uid is `but`."""
+    """Return the plan's projects with the most similar names, except the one with `excluded_uid`."""
     if len(trigrams := extract_trigrams(typed)) < _MIN_TRIGRAMS:
         return []
     projects = content.every(Project)
@@ -118,9 +118,8 @@ def _find_candidates(trigrams: set[bytes], bitmaps: Sequence[int]) -> list[int]:
 def _best_matches(trigrams: set[bytes], candidates: Iterable[tuple[str, T]]) -> list[T]:
     """Return the candidates whose names contain enough of the trigrams, the most similar first."""
     shares = [(len(trigrams & extract_trigrams(name)) / len(trigrams), project) for name, project in candidates]
-    return [project for share, project in sorted(shares, key=lambda pair: -pair[0]) if share >= _MIN_SIMILARITY][
-        :MAX_MATCHES
-    ]
+    best_first = sorted(shares, key=lambda pair: -pair[0])
+    return [project for share, project in best_first if share >= _MIN_SIMILARITY][:MAX_MATCHES]
 
 
 def _project_bitmap(_content: Content, project: Item[Project]) -> int:

@@ -1,6 +1,7 @@
 """Notifies a province when its accepted offer is removed from the cluster's plan or restored.
 
-This covers only changes that the cluster makes without answering the offer again.
+An offer is a project that a province proposed, and its `into` is the uid of the cluster's project that received it.
+This module covers only changes that the cluster makes without answering the offer again.
 """
 
 from __future__ import annotations
@@ -51,9 +52,8 @@ class OfferRemovalTracker:
             return
         offers = uow.session.scalars(select(Offer).filter_by(document_id=cluster.id).order_by(Offer.id)).all()
         touched = {row.uid if row.kind == Kind.PROJECT else row.parent for row in self._rows}
-        for offer in {
-            (candidate.province, candidate.uid): candidate for candidate in offers if candidate.into
-        }.values():
+        latest_accepted = {(candidate.province, candidate.uid): candidate for candidate in offers if candidate.into}
+        for offer in latest_accepted.values():
             if offer.into in touched:
                 hashes = {
                     version.sha256
