@@ -54,14 +54,18 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
             requires_approval = needs_approval(trial_run, command)
             rows = command.differences(trial_run)
             page = offset_page("page", len(rows))
-            context = {"waits": requires_approval, "page": page, "rows": translate_rows(trial_run, page.slice(rows))}
+            context = {
+                "requires_approval": requires_approval,
+                "page": page,
+                "rows": translate_rows(trial_run, page.slice(rows)),
+            }
             context["warnings"] = importer.undo_warnings(trial_run, stored)
             context["offers_withdrawal"] = command.with_withdrawal(trial_run) is not None
         except ImportInUse as error:
             context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:
             context = {"refusal": specific_error_message(error)}
-    return render_template("imports/undo.html", command=command, back=importer.url(import_id), **context)
+    return render_template("imports/undo.html", command=command, back_url=importer.url(import_id), **context)
 
 
 def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str, int]:

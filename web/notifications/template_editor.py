@@ -232,13 +232,13 @@ def _page(
     versions = wording_versions(read.session, selection.name, selection.language) if selection.draft is None else ()
     return render_template(
         "notifications/text.html",
-        asked=selection,
+        selection=selection,
         title=MESSAGE_TEXTS[selection.name],
         languages=LANGUAGES,
         form=form,
         theirs=_effective_template(read, selection) if has_conflict else None,
         example=preview_email(read, selection.name, selection.language, example) if example else None,
-        words=template_language.INLINE_PLACEHOLDERS,
+        placeholders=template_language.INLINE_PLACEHOLDERS,
         blocks=template_language.BLOCKS,
         versions=versions,
         authors=describe_authors(

@@ -93,7 +93,7 @@ def privacy() -> Response:
     """Explain which data about a sender is stored, why and for how long."""
     settings = composition().settings
     return cacheable_response(
-        render_template("public/privacy.html", has_mail=has_mail(settings), days=settings.keep_contacts.days)
+        render_template("public/privacy.html", has_mail=has_mail(settings), retention_days=settings.keep_contacts.days)
     )
 
 
@@ -112,7 +112,7 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, ent
         ticket=ticket_check.ticket or tickets.new(read.now, is_open=not is_late),
         places=places_in(_provinces(read, round_)),
         has_mail=has_mail(settings),
-        days=settings.keep_contacts.days,
+        retention_days=settings.keep_contacts.days,
     )
 
 

@@ -41,7 +41,7 @@ def index() -> AnyResponse:
             return redirect(url_for("public.status", unit=unit))
         units = public_queries.public_units(read.session)
         until = public_queries.open_until(read.session, now=read.now)
-        return cacheable_response(render_template("public/index.html", units=units, until=until))
+        return cacheable_response(render_template("public/index.html", units=units, closing_times=until))
 
 
 @blueprint.get("/help")
@@ -124,7 +124,7 @@ def _status_page(code: str, cycle: str | None) -> Response:
             surveys=open_surveys(session, unit.code, read.now),
             has_support=bool(supported_uids(session, unit.code)),
             has_data=count_releases(session, unit.code) > 0,
-            beside=public_queries.related_units(session, unit, now=read.now),
+            related_units=public_queries.related_units(session, unit, now=read.now),
             words=labels,
         )
         return cacheable_response(page)

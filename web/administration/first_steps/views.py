@@ -191,7 +191,7 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             name=area_name(unit),
             province=unit if unit in provinces() else lead_of(unit),
             form=rejected_form or form,
-            here_only=site if opens_here_only(site) else "",
+            local_only_url=site if opens_here_only(site) else "",
             standing=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
             has_plan=read.session.scalar(select(in_force.exists())),
         )

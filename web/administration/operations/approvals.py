@@ -271,8 +271,8 @@ def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
             "operations/asked_act.html",
             page=page,
             may_answer=opens("operations.answer_act"),
-            outdated=result.outdated,
-            asked=change_request,
+            outdated_reason=result.outdated,
+            change_request=change_request,
             title=action_of(change_request),
             # Without a command, the first line of the stored description (`says`) is the heading.
             heading=title_of(read, result.command, result.rows)

@@ -43,8 +43,8 @@ def watch() -> str:
         silent, last_seen_at = silent_since(read.session, read.now)
         return render_template(
             "operations/_watch.html",
-            silent=silent,
-            seen=last_seen_at,
+            no_worker_alive=silent,
+            last_seen_at=last_seen_at,
             how_to_start=how_to_start_a_worker(composition().settings),
             administrator=administrator,
         )

@@ -256,7 +256,7 @@ def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | N
     return render_template(
         "operations/case.html",
         data=instance_data(row.instance) if row.instance else None,
-        line=row,
+        incident_row=row,
         is_open=incident.state is IncidentState.OPEN,
         may_repair=row.instance is not None and row.instance.state is InstanceState.ACTIVE,
         rescue_url=rescue_url(read, row.instance),

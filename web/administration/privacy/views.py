@@ -195,9 +195,9 @@ def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, about: str
         positions=[directory().group_title(read.session, position) for position in impact.positions],
         own=counts(read.session, subject),
         words=TABLE_LABELS,
-        kept=RETENTION_LABELS,
+        retention_labels=RETENTION_LABELS,
         wish=form,
-        about=about,
+        active_form=about,
     )
 
 

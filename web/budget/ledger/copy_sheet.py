@@ -28,7 +28,9 @@ def copy_fields(year_id: int, project_id: int) -> str:
         (entry,) = build_copy_entries(read.session, frame.year, [project])
         ids = read.session.scalars(_active_projects_query(frame).with_only_columns(YearProject.id)).all()
         next_project_id = dict(pairwise(ids)).get(project_id)
-        return render_template("budget/copy.html", frame=frame, project=project, entry=entry, following=next_project_id)
+        return render_template(
+            "budget/copy.html", frame=frame, project=project, entry=entry, next_project_id=next_project_id
+        )
 
 
 @signed_in

@@ -57,7 +57,12 @@ def index() -> Response | str:
             fiscal_years = []
         positions = load_year_positions(read.session, [year.id for year in years if access.may_read(year.unit)])
         return render_template(
-            "budget/index.html", years=years, numbers=fiscal_years, chosen=selected_year, positions=positions, urls=urls
+            "budget/index.html",
+            years=years,
+            fiscal_years=fiscal_years,
+            selected_year=selected_year,
+            positions=positions,
+            urls=urls,
         )
 
 

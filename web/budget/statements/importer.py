@@ -97,9 +97,9 @@ class BudgetImporter(TableImporter):
         values = {"as_of": bangkok_date(read.now), "includes_transfers": True}
         context = {
             "compared": compared,
-            "base": statement_label(base) if base else "",
+            "base_label": statement_label(base) if base else "",
             "replaces": replaces,
-            "details": self._details or _details_form(read, has_transfers=has_transfers).open(values),
+            "details_form": self._details or _details_form(read, has_transfers=has_transfers).open(values),
         }
         return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
@@ -126,7 +126,7 @@ class BudgetImporter(TableImporter):
         other_current_label = statement_label(current) if current and current.file_sha256 != stored.sha256 else ""
         return ImportPage(
             "budget/statements/result.html",
-            {"outcome": outcome_of(stored), "other": other_current_label, **_findings_context(stored)},
+            {"outcome": outcome_of(stored), "other_current_label": other_current_label, **_findings_context(stored)},
         )
 
     @override

@@ -263,8 +263,8 @@ def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None)
             words=labels,
             form=form,
             kind=kind,
-            is_sent=form_data is not None,
-            longest=MAX_TEXT,
+            is_submitted=form_data is not None,
+            max_name_length=MAX_TEXT,
         )
 
 

@@ -87,7 +87,9 @@ def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form:
         if deadline
         else None,
         history=describe_deadline_history(read, deadline) if deadline else [],
-        ahead=[(describe_timing(step.days), at) for step, at in upcoming_escalations(read.session, deadline, areas_of)]
+        upcoming_reminders=[
+            (describe_timing(step.days), at) for step, at in upcoming_escalations(read.session, deadline, areas_of)
+        ]
         if deadline
         else [],
         form=form,

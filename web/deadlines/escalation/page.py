@@ -73,7 +73,7 @@ def render_policy_page(read: Reading, name: str, policy: EscalationPolicy | None
     versions = _versions(read.session, name) if policy else []
     levels = describe_levels(policy.levels) if policy else []
     return render_template(
-        "ladders/ladder.html", name=name, ladder=policy, present=levels, form=form, versions=versions
+        "ladders/ladder.html", name=name, policy=policy, current_levels=levels, form=form, versions=versions
     )
 
 

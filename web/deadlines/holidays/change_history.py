@@ -79,7 +79,7 @@ def change(revision: int) -> str:
             if recalculation
             else [],
             area_name=area_name,
-            by=_revision_authors(read, matches).get(matches[0].id, ""),
+            author_name=_revision_authors(read, matches).get(matches[0].id, ""),
         )
 
 

@@ -174,7 +174,7 @@ def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
         "deadlines/step.html",
         line=row,
         item=work_item,
-        clock=deadline,
+        deadline=deadline,
         history=describe_deadline_history(read, deadline),
         form=form or (CauseForm(work_item) if is_own else RemarkForm(clock_id)),
         now=read.now,

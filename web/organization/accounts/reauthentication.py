@@ -84,12 +84,12 @@ def confirm_page(problem: str, next_url: str, *, resubmits_form: bool = False) -
         has_factor=has_factor,
         has_password=has_password(),
         providers=[] if has_factor else providers,
-        wanted=next_url,
-        act=request.full_path.rstrip("?") if resubmits_form else "",
-        kept=[field for field in request.form.items(multi=True) if field[0] not in TRANSIENT_FIELDS]
+        next_url=next_url,
+        form_action=request.full_path.rstrip("?") if resubmits_form else "",
+        form_fields=[field for field in request.form.items(multi=True) if field[0] not in TRANSIENT_FIELDS]
         if resubmits_form
         else (),
-        proof=PROOF if resubmits_form else credential_field,
+        credential_field=PROOF if resubmits_form else credential_field,
     )
 
 

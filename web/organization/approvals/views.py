@@ -143,7 +143,7 @@ def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
             ),
             confirmers=confirmers,
             from_system=queries.is_from_system(approval_request),
-            corrected=corrected_entries(read.session, approval_request)
+            corrected_entries=corrected_entries(read.session, approval_request)
             if waits and queries.is_from_system(approval_request)
             else [],
             is_own=approval_request.asked_by == current_user.person_id,

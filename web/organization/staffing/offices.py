@@ -157,11 +157,11 @@ def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | Cl
         "staffing/office.html",
         view=load_office_view(read, unit),
         now=read.now,
-        named=lambda listed_unit: unit_name(listed_unit, language=language()),
+        name_of_unit=lambda listed_unit: unit_name(listed_unit, language=language()),
         kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
-        correcting=rejected_form if isinstance(rejected_form, EditOfficeForm) else EditOfficeForm(unit),
+        edit_form=rejected_form if isinstance(rejected_form, EditOfficeForm) else EditOfficeForm(unit),
         closing=rejected_form if isinstance(rejected_form, ClosingForm) else ClosingForm(unit),
-        choosing=served_choices(clusters_too=True) if heads_country(read) else (),
+        area_choices=served_choices(clusters_too=True) if heads_country(read) else (),
     )
 
 

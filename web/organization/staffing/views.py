@@ -104,25 +104,25 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
         title=directory().group_title(read.session, position),
         terms=terms,
         part=pagination,
-        sole=role_of(split_group(position)[0]).sole,
-        done=substitute_steps,
-        done_part=steps_pagination,
+        has_single_holder=role_of(split_group(position)[0]).sole,
+        substitute_steps=substitute_steps,
+        steps_pagination=steps_pagination,
         may_appoint=may_appoint,
-        outside={
+        may_need_approval={
             "appoint": bool(rules.actions(begins=[position])),
             "order": bool(rules.actions(orders=[position])),
             "end": bool(rules.actions(ends=[position])),
         },
-        barred=barred_choices(read, [position], without=holders),
+        barred_signer_warnings=barred_choices(read, [position], without=holders),
         may_order=may_staff(read, position, delegating=True),
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
-        appointing=rejected_forms.get("appoint") or AppointmentForm(read, position, _preselected_person(read)),
-        ordering=rejected_forms.get("order") or ActingOrderForm(read, position),
-        ending=rejected_forms.get("end"),
-        failed=next(iter(rejected_forms), ""),
-        which=term_key,
-        too_late="end" in rejected_forms
+        appointment_form=rejected_forms.get("appoint") or AppointmentForm(read, position, _preselected_person(read)),
+        order_form=rejected_forms.get("order") or ActingOrderForm(read, position),
+        end_form=rejected_forms.get("end"),
+        failed_action=next(iter(rejected_forms), ""),
+        term_key=term_key,
+        has_already_ended="end" in rejected_forms
         and all(term.over for term in terms if term_key == f"{term.term_kind}:{term.id}"),
     )
 

@@ -206,8 +206,8 @@ def _page(read: Reading, form: RuleForm) -> str:
     return render_template(
         "substitutes/role.html",
         role=role,
-        present=_describe_substitutes(role, form.record.able),
-        fixed=not possible_substitute_roles(role),
+        current_rule=_describe_substitutes(role, form.record.able),
+        is_unchangeable=not possible_substitute_roles(role),
         form=form,
         rules=[(_describe_rule(rule), rule) for rule in rules],
         names=describe_authors(

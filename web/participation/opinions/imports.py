@@ -90,9 +90,9 @@ class OpinionImporter(TableImporter):
             "counts": outcome_of(stored) or review.counts,
             "kinds": COUNTS,
             "show": show,
-            "part": page,
+            "pagination": page,
             "lines": page.slice(lines),
-            "place_words": describe_row_location,
+            "describe_row_location": describe_row_location,
         }
         return ImportPage("opinions/list_review.html", context)
 

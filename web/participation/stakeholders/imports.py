@@ -74,7 +74,7 @@ class StakeholderImporter(TableImporter):
             "review": review,
             "rows": rows,
             "page": offset_page("page", len(rows)),
-            "place": describe_row_location,
+            "describe_row_location": describe_row_location,
         }
         return ImportPage("stakeholders/preview.html", context | {"notices": notices(findings)})
 

@@ -46,11 +46,11 @@ def invitees(survey_id: int) -> str:
             frame=frame,
             survey=survey,
             page=page,
-            replied=sum(replied.values()),
-            link_of=_personal_url,
+            reply_count=sum(replied.values()),
+            personal_url=_personal_url,
             rows=read.session.scalars(invitees_of(survey).offset(page.offset).limit(page.size)).all(),
             now=read.now,
-            waiting=Counter(entry.sector for entry in register if entry.code not in replied),
+            uninvited_by_sector=Counter(entry.sector for entry in register if entry.code not in replied),
         )
 
 

@@ -114,7 +114,7 @@ def result(survey_id: int, key: int) -> str:
             page=page,
             texts=read.session.execute(texts.offset(page.offset).limit(page.size)).all() if tally else [],
             plan=plan,
-            adopted=need_uids(read.session, plan) if plan else (),
+            existing_need_uids=need_uids(read.session, plan) if plan else (),
             need_uid=written_need_uid,
             districts=queries.districts_of(survey.unit),
             longest=MAX_LABEL,
@@ -155,6 +155,6 @@ def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> 
         words=labels,
         now=read.now,
         results=SurveyResults(read.session, survey, invited=invited),
-        held=queries.held_batches(read.session, survey),
+        held_batches=queries.held_batches(read.session, survey),
         form=form or PeriodForm(survey, read.now),
     )

@@ -190,12 +190,12 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
                 for row in rows
                 if row.key in visible
             ],
-            part=pagination,
+            pagination=pagination,
             shared=shared,
             selected=selected,
-            seen=[f"{row.key}:{row.version}" for row in rows if row.cells],
-            unlisted=[row.key for row in rows if row.cells and row.key not in visible],
-            unsaved=[
+            row_versions=[f"{row.key}:{row.version}" for row in rows if row.cells],
+            other_page_keys=[row.key for row in rows if row.cells and row.key not in visible],
+            unsaved_inputs=[
                 names.get(text, text)
                 for key, texts in entered.items()
                 for column, text in texts.items()

@@ -169,28 +169,28 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
         page = render_template(
             "findings/pins.html",
             task=task,
-            its=reviewed,
+            reviewed=reviewed,
             objects=[describe_object(content, content_object) for content_object in objects],
-            part=pagination,
+            pagination=pagination,
             found=findings_by_uid,
             pinned=pinned,
             count=sum(map(len, pinned.values())),
             kinds=KINDS,
-            asked=filters,
-            folded={
+            filters=filters,
+            merged_activities={
                 content_object.uid: describe_object(content, merged_activities[content_object.uid])
                 for content_object in objects
                 if content_object.uid in merged_activities
             },
             earlier=earlier_remarks,
             districts=districts_in(content),
-            gone=[uid for uid in earlier_remarks if uid not in content.items],
-            unreadable=[filters[name] for name, satang in limits_of(filters).items() if satang is None],
-            is_mine=can_work_on(read, task, current_user.actor),
+            removed_uids=[uid for uid in earlier_remarks if uid not in content.items],
+            invalid_limits=[filters[name] for name, satang in limits_of(filters).items() if satang is None],
+            may_pin=can_work_on(read, task, current_user.actor),
             refused=refused,
             text=text,
             problem=problem,
-            longest=MAX_REMARK_LENGTH,
+            max_length=MAX_REMARK_LENGTH,
             action=_pins_url(task_id),
         )
     log_file_access(reviewed.file, FileAccessMethod.SHOWN, is_continuation=True)

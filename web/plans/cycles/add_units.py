@@ -119,7 +119,7 @@ def _page(joinable: Joinable, bound: BoundForm, chosen: Collection[str], **previ
         cycle=joinable.cycle,
         country=joinable.country,
         refusal=joinable.refusal,
-        begins=bool(joinable.variables["calendar"]),
+        starts_at_once=bool(joinable.variables["calendar"]),
         form=bound,
         chosen=frozenset(chosen),
         units_id=UNITS_ID,

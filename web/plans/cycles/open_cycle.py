@@ -304,10 +304,10 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
     recorders = commands.criteria_recorder_groups(read.session, new_cycle, read.now) if new_cycle.announced else []
     return render_template(
         "cycles/new_review.html",
-        wanted=new_cycle,
+        new_cycle=new_cycle,
         recorders=describe_candidate_positions(read, recorders) if recorders else "",
         kind=labels.label(labels.CYCLE_KINDS, new_cycle.kind),
-        verb=labels.label(labels.CABINET_OUTCOMES, new_cycle.cabinet_verb),
+        cabinet_outcome=labels.label(labels.CABINET_OUTCOMES, new_cycle.cabinet_verb),
         ending=labels.label(labels.BODIES, new_cycle.ending_body),
         regions=[
             (region, [cluster for cluster in region.clusters if cluster.codes & chosen])
@@ -322,5 +322,5 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
         staffs=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
         clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(new_cycle.units) - provinces),
-        kept=form_fields,
+        form_fields=form_fields,
     )

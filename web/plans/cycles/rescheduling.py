@@ -80,10 +80,10 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
                 "cycles/confirm_reissue.html",
                 cycle=page.summary,
                 form=bound,
-                wanted=change,
+                change=change,
                 seen=change.preview,
                 shown=effects,
-                titles={unit.unit: translated(unit.title) for unit in page.units},
+                unit_titles={unit.unit: translated(unit.title) for unit in page.units},
                 **confirmation_context(bound, questions),
             )
             if effects.changed:

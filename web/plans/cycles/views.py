@@ -151,7 +151,7 @@ def overview(code: str) -> str:
             set_back_lines=set_back_lines(cycle_board.rows),
             most=max(len(group.rows) for group in groups),
             units=len(cycle_board.rows),
-            whole=tally(cycle_board.rows),
+            total_counts=tally(cycle_board.rows),
             standings=visible_statuses(cycle_board),
             standing_icons=STATUS_ICONS,
         )

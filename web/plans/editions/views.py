@@ -63,7 +63,9 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     context["has_images"] = bool(hashes_in(content_bytes.decode()))
     context["content"] = content
     page = page_of(content, [finding for finding in findings if finding.is_reported])
-    return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **context))
+    return make_response(
+        render_template("plans/content.html", page=page, unreadable_amount_count=unread_amounts(content), **context)
+    )
 
 
 @contents.app_template_global()

@@ -63,7 +63,7 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
         return render_template(
             "paper_records/confirm_closing_order.html",
             document=round_.document,
-            closes=closes,
+            closes_at=closes,
             lines=told(form.bound),
             sent=sent_again({MARK: closes.isoformat()}),
         )

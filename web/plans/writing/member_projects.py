@@ -56,10 +56,10 @@ def members(cycle: str, unit: str) -> str:
             space=space,
             lines=rows,
             imported_editions=imported_editions,
-            paged=page,
-            sought=query,
-            plans=len(province_sources),
-            homes=cluster_project_uids(space.content, offers_to(read.session, space.document)),
+            pagination=page,
+            search_text=query,
+            plan_count=len(province_sources),
+            cluster_project_uids=cluster_project_uids(space.content, offers_to(read.session, space.document)),
             # counts the amounts that could not be parsed
             unread_of=search.unread,
         )

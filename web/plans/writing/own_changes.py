@@ -147,7 +147,7 @@ def _render_undo_question(
         "over": question.answer(content_undo.OVERWRITE_LATER),
     }
     return render_template(
-        "writing/undo.html", space=space, question=question, lines=rows, names=names, ways=answers, **form
+        "writing/undo.html", space=space, question=question, lines=rows, names=names, answers=answers, **form
     )
 
 

@@ -302,15 +302,17 @@ def part_page(
             short={child.uid: short_form(content, child) for child in page_objects[1:]},
             findings=workspace_view.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
-            said=submission_comment(read, workspace_view.given.get(uid)),
+            submission_comment=submission_comment(read, workspace_view.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
-            offered=_field_suggestions(read, workspace_view, item),
-            held=offers_in_projects(read.session, workspace_view.space.document, content.within(uid))
+            field_suggestions=_field_suggestions(read, workspace_view, item),
+            contained_offers=offers_in_projects(read.session, workspace_view.space.document, content.within(uid))
             if workspace_view.space.may_write
             else (),
             # the national and regional goals
             nodes=trees_of(read.session, content).nodes if item.body.alignments else {},
-            loose=workspace_view.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
+            top_level_indicators=workspace_view.parts(None, Kind.INDICATOR)
+            if isinstance(item.body, Issue | Target)
+            else [],
         )
     return make_response(page, status)
 
@@ -344,7 +346,7 @@ def removed_object_response(
         return make_response(jsonify(title=message), HTTPStatus.CONFLICT)
     back = url_for("writing.index", cycle=cycle, unit=unit)
     return make_response(
-        render_template("writing/gone.html", told=message, typed=typed, back=back), HTTPStatus.CONFLICT
+        render_template("writing/gone.html", message=message, typed=typed, back=back), HTTPStatus.CONFLICT
     )
 
 

@@ -44,7 +44,7 @@ def compare_meanwhile(draft_id: int) -> str:
         their_edits, own_edits = (
             _describe_edits(read, draft_id, file, original, content) for content in (stored_files[file], edited)
         )
-        return render_template("processes/_meanwhile.html", theirs=their_edits, own=own_edits)
+        return render_template("processes/_meanwhile.html", their_edits=their_edits, own_edits=own_edits)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/told")

@@ -71,11 +71,13 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         selected=names[selected_step.step.id],
         has_assignee=bool(same_assignee(selected_step)),
         roles={code: role_display_name(code) for code in roles if code not in WITHOUT_TASKS},
-        shared=selected_step.process.id in BOTH_LEVELS,
+        is_for_provinces_and_clusters=selected_step.process.id in BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: label for level, label in LEVELS.items() if level in levels},
-        dates=_calendar_of(selected_step.process.id),
-        targets={target: _("A new correction step") if target == CORRECTION else names[target] for target in targets},
+        calendar_steps=_calendar_of(selected_step.process.id),
+        return_targets={
+            target: _("A new correction step") if target == CORRECTION else names[target] for target in targets
+        },
     )
     return jsonify(html=html)
 

@@ -49,7 +49,7 @@ def held_back(draft_id: int) -> str:
     """Show which running plans could not be migrated to a draft, without changing them."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        return render_template("processes/held_back.html", draft=draft, stretch=_check_next_batch(read, draft))
+        return render_template("processes/held_back.html", draft=draft, batch=_check_next_batch(read, draft))
 
 
 def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:

@@ -120,7 +120,11 @@ def migration(definition_id: int) -> str:
     with reading() as read:
         page = _build_page(read, read.deployments.get(definition_id), request.args)
         return render_template(
-            "processes/migration.html", page=page, sent=_submitted_choices(request.args), problem="", reason=""
+            "processes/migration.html",
+            page=page,
+            submitted_choices=_submitted_choices(request.args),
+            problem="",
+            reason="",
         )
 
 
@@ -140,7 +144,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
             page = _build_page(read, source, request.form)
             choices = _submitted_choices(request.form)
             return render_template(
-                "processes/migration.html", page=page, sent=choices, problem=problem, reason=justification
+                "processes/migration.html", page=page, submitted_choices=choices, problem=problem, reason=justification
             ), 422
         plan = _build_plan(read, source, target, request.form)
         promises = _read_promises(read, plan, chosen_ids, request.form)

@@ -124,10 +124,10 @@ def repair_page(read: Reading, instance_id: str, form: InstanceRepairForm, verdi
         "processes/repair.html",
         page=page,
         typed=form,
-        acts=REPAIR_ACTION_LABELS,
+        action_labels=REPAIR_ACTION_LABELS,
         kinds=KIND_NAMES,
         time_choices=CHOICES,
-        seen=previewed_key,
+        previewed_key=previewed_key,
         now=read.now,
         legal_bases=legal_bases(),
     )

@@ -240,12 +240,12 @@ def _render_request(request_id: int, *, note: str = "", problem: str = "") -> st
         people = {requested_repair.asked_by, requested_repair.answered_by or ""}
         return render_template(
             "processes/repair_request.html",
-            line=_describe_request(read, requested_repair),
-            asked=requested_repair,
+            row=_describe_request(read, requested_repair),
+            requested_repair=requested_repair,
             told=outcome,
             revision=verdict.revision if verdict is not None else 0,
             names=directory().names_then(read.session, people),
-            capacity=directory().capacity_title(read.session, requested_repair.capacity),
+            requester_position=directory().capacity_title(read.session, requested_repair.capacity),
             may_approve=may_approve_repair(read, requested_repair.asked_by),
             is_own=requested_repair.asked_by == current_user.person_id,
             note=note,

@@ -269,7 +269,7 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, boun
         holder=holders_of(read, [task])[task.id],
         now=trial_run.now,
         form=form,
-        depends=has_conditional_fields,
+        has_conditional_fields=has_conditional_fields,
         mark=stored_run.mark,
     )
 

@@ -98,7 +98,7 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
         now=read.now,
         problem=problem,
         reason=reason,
-        second=approvers,
+        approvers=approvers,
         header=read_header(read, page.line.definition),
     )
 

@@ -51,7 +51,7 @@ def undone(definition_id: int) -> str:
             deadlines=impact_view(read, [bundle]) if changes else None,
             scenarios=scenarios,
             problems=problems,
-            second=find_draft_approvers(read),
+            approvers=find_draft_approvers(read),
         )
 
 

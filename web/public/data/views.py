@@ -54,7 +54,7 @@ def datasets() -> Response:
         page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MAX_ROWS)
         releases = queries.list_releases(read.session, code, search_text, offset=page.offset, limit=page.size)
         return cacheable_response(
-            render_template("public/datasets.html", unit=unit, releases=releases, page=page, sought=search_text)
+            render_template("public/datasets.html", unit=unit, releases=releases, page=page, search_text=search_text)
         )
 
 
@@ -82,11 +82,11 @@ def dataset(measure_id: int) -> Response:
             "series": series,
             "latest": latest,
             "history": _history_chart(release, values[-_MAX_PERIODS:]) if len(values) > 1 else None,
-            "is_cut": len(values) > _MAX_PERIODS,
+            "is_history_truncated": len(values) > _MAX_PERIODS,
             "others": _comparison_chart(release, series, listed, peers),
         }
         return cacheable_response(
-            render_template("public/dataset.html", page=page, sought=search_text, words=labels, **context)
+            render_template("public/dataset.html", page=page, search_text=search_text, words=labels, **context)
         )
 
 

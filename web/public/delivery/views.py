@@ -56,7 +56,7 @@ def delivery(unit: str, fiscal_year: int) -> Response:
             release=release,
             districts=districts,
             district=district,
-            sought=search_text,
+            search_text=search_text,
             projects=projects,
             names=_short_names(projects),
             page=paginate_by_length(matches, lambda project: len(project.name)),

@@ -88,9 +88,9 @@ def _render_invitation(
             "public/invitation.html",
             # the consultation round
             heard=as_public(read.session, round_, now=read.now),
-            one=invitee,
+            invitee=invitee,
             code=code,
-            called=invitation_of(read, round_.consultation),
+            meeting_details=invitation_of(read, round_.consultation),
             is_open=is_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=qr_code_svg(personal_url(invitee)),
@@ -98,6 +98,6 @@ def _render_invitation(
             outcome=outcome,
             has_unsent=has_unsent,
             errors=form.errors,
-            days=settings.keep_contacts.days,
+            retention_days=settings.keep_contacts.days,
         )
     return private_response(page, status)

@@ -98,7 +98,7 @@ def _render_project(unit: str, uid: str, form: Form) -> str:
             name=name,
             errors=form.errors,
             support=support_of(read.session, owner.code, uid),
-            days=composition().settings.keep_contacts.days,
+            retention_days=composition().settings.keep_contacts.days,
             ticket=ticket_check.ticket or tickets.new(read.now, is_open=True),
             reference=reference if re.fullmatch("[0-9A-F]{8}", reference) else "",
         )

@@ -136,16 +136,16 @@ def _render_proposal(
             ]
         )
         context: dict[str, Any] = {
-            "saved": saved,
-            "typed": submitted,
-            "seen": to_json(replace(original, evidence=())).decode(),
+            "saved_request": saved,
+            "form_request": submitted,
+            "original_request_json": to_json(replace(original, evidence=())).decode(),
             "errors": errors,
             "check": check,
             "amount": requested_amount(full_content, project),
             "ministries": ministries_in(workspace.content),
             "question": _amount_question(full_content, project),
             "evidence_key": editing.evidence_key,
-            "pairs": [
+            "duplicate_findings": [
                 pending for pending in duplicate_findings if project.uid in (pending.finding.uid, pending.finding.other)
             ],
         }

@@ -83,15 +83,15 @@ class ScreeningImporter(TableImporter):
         context = {
             "lines": lines,
             "part": offset_page("page", len(lines)),
-            "seen": revision,
+            "previewed_revision": revision,
             "replaced": replaced,
-            "new": len(results.keys() - stored_results.keys()),
+            "new_count": len(results.keys() - stored_results.keys()),
             "rejected": sum(bool(line.problem) for line in lines),
             "missing": len(submission.activities.keys() - {*stored_results, *results}),
             "done": outcome_of(stored),
             "notices": file_notices(imported.findings),
             "words": labels,
-            "place_words": describe_row_location,
+            "describe_row_location": describe_row_location,
         }
         return ImportPage("action_plans/screening/preview.html", context)
 

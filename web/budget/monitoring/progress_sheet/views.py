@@ -140,17 +140,17 @@ class SheetImporter(TableImporter):
         bound, review, is_unconfirmed = self._review(read, stored)
         lines = [(budget_of(line), line.unpaid, line.paid) for line in review.lines.values()]
         context = {
-            "details": bound,
+            "date_form": bound,
             "review": review,
             "is_unconfirmed": is_unconfirmed,
-            "place": describe_row_location,
+            "describe_row_location": describe_row_location,
             "page": offset_page("page", len(lines)),
-            "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
+            "unmatched_page": offset_page("unmatched", len(review.unmatched), size=20),
             "totals": [sum_known_amounts(*column) for column in zip(*lines, strict=True)],
             # The new projects that were found in the development plan.
-            "tied": sum(not project.uid.startswith(SHEET_UID_PREFIX) for project in review.projects),
+            "linked_to_plan_count": sum(not project.uid.startswith(SHEET_UID_PREFIX) for project in review.projects),
             # The rows whose money is divided among several activities.
-            "divided": sum(len(project.activities) > 1 for project in review.matched.values()),
+            "multi_activity_row_count": sum(len(project.activities) > 1 for project in review.matched.values()),
         }
         return ImportPage("monitoring/progress_sheet/preview.html", context | _findings_context(stored))
 

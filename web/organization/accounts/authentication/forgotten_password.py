@@ -77,12 +77,12 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
         return render_template(
             "accounts/forgotten.html",
             contact=sign_in_help_contact(read),
-            only_names=not settings.help_contact,
-            passwords=not settings.emergency_account,
+            contact_is_names=not settings.help_contact,
+            may_use_password=not settings.emergency_account,
             is_sent=is_sent,
             login=request.form.get("login", ""),
-            mail=has_mail(settings),
-            minutes=minutes,
+            can_send_email=has_mail(settings),
+            wait_minutes=minutes,
         )
 
 

@@ -200,8 +200,8 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
                 "accounts/unknown_visitor.html",
                 contact=sign_in_help_contact(read),
                 provider=provider,
-                passwords=not composition().settings.emergency_account,
-                shown=visitor.shown,
+                may_use_password=not composition().settings.emergency_account,
+                visitor_name=visitor.shown,
             )
         return make_response(page, HTTPStatus.FORBIDDEN)
     if new_session is None:

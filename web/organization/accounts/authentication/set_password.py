@@ -128,12 +128,12 @@ def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, erro
         code=request.form["code"],
         comes_back_to=_link_url(),
         errors=errors,
-        least=MIN_LENGTH,
+        min_length=MIN_LENGTH,
         link=link,
         login=login,
         other_login=format_login(account.login) if login != format_login(account.login) else "",
         most=MAX_LENGTH,
-        passwords=may_use_password(account.login, settings),
+        may_use_password=may_use_password(account.login, settings),
         providers=settings.sign_in_providers,
         name=directory().names_of(read.session, [account.person_id]).get(account.person_id, ""),
     )
@@ -141,7 +141,7 @@ def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, erro
 
 
 def _code_page(link_status: LinkStatus | None = None, link: OneTimeLink | None = None) -> str:
-    return render_template("accounts/begin.html", standing=link_status, link=link, comes_back_to=_link_url())
+    return render_template("accounts/begin.html", link_status=link_status, link=link, comes_back_to=_link_url())
 
 
 def _link_url() -> str:

@@ -337,7 +337,7 @@ def sign_in_error_response(
 
 def _code_page(problem: str = "") -> str:
     next_url = safe_page_url(request.values.get("next"), "")
-    return render_template("accounts/second_step.html", problem=problem, wanted=next_url)
+    return render_template("accounts/second_step.html", problem=problem, next_url=next_url)
 
 
 def _sign_in_page(problem: str = "", next_url: str = "") -> str:
@@ -350,16 +350,18 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
     return render_template(
         "accounts/sign_in.html",
         problem=problem,
-        why=SESSION_END_MESSAGES.get(reason, "") if not problem and (reason := browser_session_end_reason()) else "",
+        session_end_message=SESSION_END_MESSAGES.get(reason, "")
+        if not problem and (reason := browser_session_end_reason())
+        else "",
         login=request.form.get("login", ""),
-        wanted=safe_page_url(next_url or request.values.get("next"), ""),
+        next_url=safe_page_url(next_url or request.values.get("next"), ""),
         providers=settings.sign_in_providers,
-        left=next(
+        previous_provider=next(
             (provider for provider in settings.sign_in_providers if provider.key == request.args.get("left")), None
         ),
         only_emergency=bool(settings.emergency_account),
         demo=demo,
-        groups=groups,
+        demo_units=groups,
     )
 
 

@@ -224,7 +224,11 @@ def confirm_local_links() -> str | None:
     form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS]
     form_action = request.full_path.rstrip("?")
     return render_template(
-        "accounts/here_only.html", address=_site_url(), kept=form_fields, act=form_action, anyway=ALLOW_LOCAL_FIELD
+        "accounts/here_only.html",
+        address=_site_url(),
+        form_fields=form_fields,
+        form_action=form_action,
+        confirmation_field=ALLOW_LOCAL_FIELD,
     )
 
 

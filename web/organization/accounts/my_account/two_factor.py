@@ -136,10 +136,10 @@ def _set_up_page(secret: str, problem: str = "") -> str:
     uri = two_factor.provisioning_uri(secret, current_user.login)
     return render_template(
         "accounts/set_up_factor.html",
-        picture=qr_code_svg(uri),
+        qr_code=qr_code_svg(uri),
         address=uri,
-        typed=grouped(secret),
-        sealed=current_cipher().seal(secret, purpose=_purpose()),
+        secret_text=grouped(secret),
+        encrypted_secret=current_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
         needed=_is_needed(),
         wanted=_next_url(),
@@ -148,7 +148,11 @@ def _set_up_page(secret: str, problem: str = "") -> str:
 
 def _codes_page(codes: list[str], *, new: bool) -> str:
     return render_template(
-        "accounts/recovery_codes.html", codes=codes, new=new, login=current_user.login, wanted=_next_url() or "/"
+        "accounts/recovery_codes.html",
+        codes=codes,
+        is_first_set=new,
+        login=current_user.login,
+        wanted=_next_url() or "/",
     )
 
 

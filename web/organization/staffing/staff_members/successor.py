@@ -243,8 +243,8 @@ def _page(
         orders=as_terms(read, orders),
         titles=directory().group_titles(read.session, [order.position for order in orders]),
         form=form,
-        led=notice,
-        outside=bool(
+        notice=notice,
+        may_need_approval=bool(
             rules.actions(
                 begins=[
                     position,

@@ -120,12 +120,12 @@ class ListImporter(PlanImporter, TableImporter):
         context = {
             "review": review,
             "show": row_filter,
-            "part": page,
+            "pagination": page,
             "lines": page.slice(lines),
             "states": STATES,
             # where the office's new projects go
             "home": proposal.after.linked(share.home) if share and share.home else None,
-            "place_words": describe_row_location,
+            "describe_row_location": describe_row_location,
             "ticks": saved_ticks(stored, review),
             "on_page": set(map(review.number, page.slice(lines))),
             "not_in_plan": describe_missing_kinds(proposal.missing_kinds) if proposal.missing_kinds else "",
@@ -179,10 +179,10 @@ class ListImporter(PlanImporter, TableImporter):
         context = {
             "outcome": outcome,
             "states": STATES,
-            "place_words": describe_row_location,
+            "describe_row_location": describe_row_location,
             "without_issue": count_without_issue(unmatched_names),
             "names": sum(typed_name.field != Kind.INDICATOR for typed_name in unmatched_names),
-            "causes": 0 if share else len(kinds_among(unresolved_findings(content))),
+            "finding_kind_count": 0 if share else len(kinds_among(unresolved_findings(content))),
             **totals_after_import(content, outcome.get("meant"), outcome["done"].get(ImportOutcomeState.NEW, 0)),
         }
         return ImportPage("projects/list_taken.html", self.context | context)

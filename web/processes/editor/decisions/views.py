@@ -249,7 +249,7 @@ def _render_list(draft_id: int, *, new: BoundForm | None = None, refused: str = 
             editable=draft.state is DraftState.EDITING,
             can_undo=read.drafts.can_undo(draft_id),
             lines=[_describe_file(files, name, used) for name in sorted(files) if name.lower().endswith(SUFFIX)],
-            new=new or _new_table_form(read, _known_at(read, draft_id, origin())).open({}),
+            new_table_form=new or _new_table_form(read, _known_at(read, draft_id, origin())).open({}),
             refused=refused,
             assigned=assigned_to(files, origin(), "decision"),
             came=origin(),

@@ -226,8 +226,8 @@ def _render_list(draft_id: int, *, new: FormName | None = None, refused: str = "
             can_undo=read.drafts.can_undo(draft_id),
             # In step order.
             forms={name: forms[name] for name in dict.fromkeys((*used, *forms)) if name in forms},
-            used=used,
-            new=new or FormName(),
+            steps_by_form=used,
+            name_form=new or FormName(),
             refused=refused,
             assigned=assigned_to(files, origin(), "form"),
             came=origin(),

@@ -161,13 +161,13 @@ class StepsPage:
             sent=sent or {},
             lanes=lane_choices(self.lanes, self.choices),
             kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY_BLOCKS},
-            beside=[*places_after(line), *places_before(line, self.lines)],
+            insertion_places=[*places_after(line), *places_before(line, self.lines)],
             places=places_for(line, self.lines),
             targets=[other for other in self.lines if other.step.scope == line.step.scope and other is not line],
-            chooses=line.step.kind in CONDITIONAL_GATEWAYS,
-            waiting={name: label for name, label in STEP_CONDITION_LABELS.items() if name in line.step.asks},
-            takes_time=line.step.kind in ACTIVITY_KINDS,
-            meanwhile=EVENTS,
+            is_conditional_gateway=line.step.kind in CONDITIONAL_GATEWAYS,
+            condition_labels={name: label for name, label in STEP_CONDITION_LABELS.items() if name in line.step.asks},
+            is_activity=line.step.kind in ACTIVITY_KINDS,
+            boundary_event_labels=EVENTS,
             events=[other for other in self.lines if other.step.attached_to == line.step.id],
         )
 

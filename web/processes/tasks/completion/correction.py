@@ -236,7 +236,7 @@ def _render_correction(
     unsaved_answers: list[tuple[str, str]] | None = None,
 ) -> str:
     if correction is None or not correction.is_open:
-        return render_template("tasks/correction.html", task=task, found=None, kept=unsaved_answers)
+        return render_template("tasks/correction.html", task=task, found=None, unsaved_answers=unsaved_answers)
     decision = correction.current_decision
     decision_values = {
         "decision": decision.outcome,
@@ -253,5 +253,5 @@ def _render_correction(
         task=task,
         found=correction,
         form=form or correction.form.open({**decision_values, **meeting_values}),
-        recalling=recalling or correction.recall.open({}),
+        withdrawal_form=recalling or correction.recall.open({}),
     )
